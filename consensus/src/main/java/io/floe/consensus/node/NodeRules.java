@@ -1,8 +1,10 @@
 package io.floe.consensus.node;
 
+import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.SealTrigger;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.ProcessIncarnation;
+import io.floe.model.metadata.ReplicaId;
 
 /// Rules of the node cores that a simulation overrides to plant a bug and show that its checkers
 /// catch it. Production code uses [#SAFE].
@@ -27,6 +29,24 @@ public class NodeRules {
   /// Whether a message starts an idle follower. A fence must: after a restart every replica is
   /// idle, and the seal needs its answer.
   protected boolean startsFollower(ReplicationMessage message) {
+    return true;
+  }
+
+  /// A local writer stops before its replica is fenced. Otherwise it counts writes that were in
+  /// flight, beyond the end that the replica reports (I5).
+  protected boolean stopsWriterBeforeFence() {
+    return true;
+  }
+
+  /// Whether a sealer may stop waiting for a replica. Being down is not enough: the replica may
+  /// hold acknowledged records (I4).
+  protected boolean isLost(ReplicaId replica, LivenessView view) {
+    return !view.isRegistered(replica);
+  }
+
+  /// Whether the next tick plans seals after a liveness change. The periodic plan is no substitute,
+  /// because it stops once all nodes are connected.
+  protected boolean replansAfterLivenessChange() {
     return true;
   }
 

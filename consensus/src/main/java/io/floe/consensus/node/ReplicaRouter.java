@@ -177,7 +177,9 @@ public final class ReplicaRouter {
   }
 
   private boolean isWriterHere(SegmentRecord record) {
-    return record.writer().equals(writer) && record.replicas().contains(self);
+    return rules.stopsWriterBeforeFence()
+        && record.writer().equals(writer)
+        && record.replicas().contains(self);
   }
 
   private @Nullable SegmentDescription unsealed(SegmentId id) {

@@ -243,7 +243,7 @@ public final class SealCoordinator {
   }
 
   private void onLivenessChanged() {
-    isPlanWanted = true;
+    isPlanWanted |= hooks.node().replansAfterLivenessChange();
     publish();
     SealerEvent alive = alive();
     List.copyOf(seals.values()).forEach(seal -> seal.step(alive));
@@ -267,7 +267,7 @@ public final class SealCoordinator {
   private SealerEvent lost(SegmentDescription segment) {
     LivenessView view = view();
     return new SealerEvent.Lost(
-        segment.replicas().stream().filter(replica -> !view.isRegistered(replica)).toList());
+        segment.replicas().stream().filter(replica -> hooks.node().isLost(replica, view)).toList());
   }
 
   // ---- starting seals

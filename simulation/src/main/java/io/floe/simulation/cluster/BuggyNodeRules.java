@@ -1,9 +1,11 @@
 package io.floe.simulation.cluster;
 
 import io.floe.consensus.node.NodeRules;
+import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.SealTrigger;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.ProcessIncarnation;
+import io.floe.model.metadata.ReplicaId;
 import org.jspecify.annotations.Nullable;
 
 /// The rules of the node cores, with one of them broken on purpose.
@@ -30,6 +32,23 @@ final class BuggyNodeRules extends NodeRules {
   @Override
   protected ProcessIncarnation nextIncarnation(ProcessIncarnation registered) {
     return bug == ClusterBug.INCARNATION_REUSED ? registered : super.nextIncarnation(registered);
+  }
+
+  @Override
+  protected boolean stopsWriterBeforeFence() {
+    return bug != ClusterBug.WRITER_NOT_STOPPED_BY_A_FENCE;
+  }
+
+  @Override
+  protected boolean isLost(ReplicaId replica, LivenessView view) {
+    return bug == ClusterBug.DOWN_REPLICA_COUNTED_AS_LOST
+        ? !view.isGood(replica)
+        : super.isLost(replica, view);
+  }
+
+  @Override
+  protected boolean replansAfterLivenessChange() {
+    return bug != ClusterBug.NO_PLAN_AFTER_A_LIVENESS_CHANGE;
   }
 
   @Override

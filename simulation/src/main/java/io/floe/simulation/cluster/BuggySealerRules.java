@@ -32,6 +32,12 @@ final class BuggySealerRules extends SealerRules {
   }
 
   @Override
+  protected boolean isQuorumWithDamaged(int complete, int damaged, int ackQuorum) {
+    return bug == ClusterBug.BELOW_QUORUM_WITHOUT_DAMAGE
+        || super.isQuorumWithDamaged(complete, damaged, ackQuorum);
+  }
+
+  @Override
   protected boolean mayHaveAcked(FenceReport report, long endOffset) {
     return bug != ClusterBug.DAMAGED_COUNTED_AS_SHORT && super.mayHaveAcked(report, endOffset);
   }

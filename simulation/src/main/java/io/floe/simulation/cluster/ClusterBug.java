@@ -44,5 +44,17 @@ public enum ClusterBug {
   LOST_SESSION_NEVER_RESTORED,
 
   /// The seal coordinator ignores the segments of a writer that has restarted.
-  NO_SEAL_AFTER_A_WRITER_RESTART
+  NO_SEAL_AFTER_A_WRITER_RESTART,
+
+  /// The replica router fences a local writer's replica as if it were a follower.
+  WRITER_NOT_STOPPED_BY_A_FENCE,
+
+  /// The seal coordinator tells a sealer that a replica which is only down will never answer.
+  DOWN_REPLICA_COUNTED_AS_LOST,
+
+  /// The seal coordinator waits for its periodic plan after a liveness change.
+  NO_PLAN_AFTER_A_LIVENESS_CHANGE,
+
+  /// A sealer accepts fewer complete replicas than the ack quorum although none is damaged.
+  BELOW_QUORUM_WITHOUT_DAMAGE
 }

@@ -83,6 +83,9 @@ final class ClusterHistory {
     /// Whether a copy was found damaged while it was open.
     private boolean wasDamaged;
 
+    /// Replicas that told a sealer that they can read all that they hold.
+    private final Set<ReplicaId> reportedIntact = new HashSet<>();
+
     /// Replicas with damage that only a repair after the seal can remove.
     private final Set<ReplicaId> unwritable = new HashSet<>();
 
@@ -320,7 +323,7 @@ final class ClusterHistory {
 
   // ---- replicas
 
-  /// A follower acks a normal append.
+  /// A follower acks a normal append, or a writer counts its own replica towards the ack quorum.
   void replicaAcked(SegmentDescription segment, ReplicaId replica, long endOffset) {
     Segment of = of(segment);
     Long reported = of.reportedEnds.get(name(replica));
@@ -360,6 +363,9 @@ final class ClusterHistory {
     String name = name(replica);
     of.reportedAttempts.merge(name, attempt, Math::max);
     of.reportedEnds.merge(name, endOffset, Math::max);
+    if (endOffset == recordedEnd) {
+      of.reportedIntact.add(replica);
+    }
     long acked = of.ackedEnds.getOrDefault(name, segment.baseOffset());
     check(
         recordedEnd >= acked,
@@ -376,6 +382,17 @@ final class ClusterHistory {
         replica,
         segment.id(),
         endOffset);
+  }
+
+  /// A replica tells a sealer that recovery writes have completed it.
+  void completed(SegmentDescription segment, ReplicaId replica, long attempt) {
+    trace.complete(replica.node().value(), segment.id(), attempt);
+    of(segment).reportedIntact.add(replica);
+  }
+
+  boolean wasReportedIntact(SegmentRecord segment, ReplicaId replica) {
+    Segment of = segments.get(segment.id());
+    return of != null && of.reportedIntact.contains(replica);
   }
 
   /// A copy was cut without a mark though nothing was sealed.

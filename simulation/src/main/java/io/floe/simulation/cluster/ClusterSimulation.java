@@ -3,9 +3,8 @@ package io.floe.simulation.cluster;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.node.ReplicaRouter;
-import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.WriterState;
+import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
@@ -13,7 +12,6 @@ import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
-import io.floe.model.metadata.PendingRewrite;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
@@ -43,11 +41,13 @@ public final class ClusterSimulation {
   private static final int CALM_STEPS_MAX = 120_000;
   private static final long AWAY_NANOS = 500 * World.MILLISECOND;
   private static final long UNINFORMED_NANOS = 400 * World.MILLISECOND;
+  private static final long LAG_NANOS = 20 * World.MILLISECOND;
   private static final long FORCED_AFTER_NANOS = 150 * World.MILLISECOND;
   static final TopicId TOPIC = new TopicId(new UUID(1, 1));
 
   private final Plan plan;
   private final Reassigner reassigner;
+  private final LossBudget losses;
   final World<ClusterFault> world;
   final ClusterHistory history;
   final List<SimulatedHost> nodes = new ArrayList<>();
@@ -133,6 +133,9 @@ public final class ClusterSimulation {
     ASSIGNMENTS,
     /// Producers send their next batches to a new writer while earlier ones wait at the old one.
     MOVING_PRODUCERS,
+    /// There are only three nodes, and seals start at the worst moments: while the writer is still
+    /// writing, or when it goes down for a long time and a follower's replica is damaged.
+    HARD_SEALS,
     /// Transactional clients and committed readers run, and records are deleted as with [#TRIMS].
     /// See [ClusterTransactions].
     TRANSACTIONS
@@ -163,17 +166,18 @@ public final class ClusterSimulation {
         };
     world = new World<>(plan.seed(), ClusterFault.class, story);
     history = new ClusterHistory(world, new SegmentTraceWriter(traceLines));
-    int count = 3 + world.below(3);
+    int count = plan.special() == Special.HARD_SEALS ? 3 : 3 + world.below(3);
     network = new ClusterNetwork(world, nodes, count);
     log = new MetadataLog(world, history, nodes, plan.bug());
     reassigner = new Reassigner(world, log, TOPIC);
+    losses = new LossBudget(log, history, nodes, replicationFactor);
     boolean hasRacks = world.below(2) == 0;
     for (int id = 1; id <= count; id++) {
       String rack = hasRacks ? "rack-" + id % RACKS : null;
       nodes.add(new SimulatedHost(world, history, id, rack, nodes, network, log, plan.bug()));
     }
     if (plan.special() == Special.WRITTEN) {
-      nodes.forEach(node -> node.store().syncLater(() -> mayLose(node)));
+      nodes.forEach(node -> node.store().syncLater(() -> losses.mayLose(node)));
     }
     boolean hasTransactions = plan.special() == Special.TRANSACTIONS;
     transactions =
@@ -185,8 +189,9 @@ public final class ClusterSimulation {
         plan.compaction() == null
             ? null
             : new ClusterCompaction(world, history, nodes, network, log, plan);
-    // A transaction takes many appends in a row, and a pass many metadata entries.
-    boolean isMild = hasTransactions || compaction != null;
+    // A transaction takes many appends in a row, and a pass many metadata entries. A long outage
+    // starts only while all nodes are up.
+    boolean isMild = hasTransactions || compaction != null || plan.special() == Special.HARD_SEALS;
     int harshest = compaction == null ? 4 : 8;
     mildness = isMild ? harshest << world.below(4) : 1 + world.below(4);
     if (isMild) {
@@ -271,7 +276,9 @@ public final class ClusterSimulation {
       step();
     }
     List<List<NodeId>> assigned = new ArrayList<>();
-    if (plan.special() == Special.ASSIGNMENTS || compaction != null) {
+    if (plan.special() == Special.ASSIGNMENTS
+        || plan.special() == Special.HARD_SEALS
+        || compaction != null) {
       must(MetadataCommand.RaiseFeatureLevel.supportedByAll(log.newest(), FeatureLevel.HIGHEST));
     }
     if (plan.special() == Special.ASSIGNMENTS) {
@@ -392,6 +399,12 @@ public final class ClusterSimulation {
     if (plan.special() == Special.UNINFORMED_WRITERS && world.strikes(40)) {
       moveUnheard();
     }
+    if (plan.special() == Special.HARD_SEALS && world.strikes(200)) {
+      loseWriterAndDamageFollower();
+    }
+    if (plan.special() == Special.HARD_SEALS && world.strikes(600)) {
+      sealBehindTheWriter();
+    }
     if (plan.special() == Special.DRAINS && world.strikes(150)) {
       drainAnother();
     }
@@ -436,6 +449,42 @@ public final class ClusterSimulation {
           if (!up.isEmpty()) {
             SimulatedHost node = up.get(world.below(up.size()));
             node.inThisLife(() -> node.seals().force(id)).run();
+          }
+        });
+  }
+
+  /// A node wrongly takes a writer for dead. Its fence reaches the writer before the metadata does.
+  private void sealBehindTheWriter() {
+    PartitionId id = new PartitionId(TOPIC, world.below(PARTITIONS));
+    SegmentRecord last = Objects.requireNonNull(log.newest().partition(id)).last();
+    SimulatedHost writer = nodes.get(last.writer().node().value() - 1);
+    SimulatedHost sealer = nodes.get(world.below(nodes.size()));
+    if (sealer != writer && sealer.isServing()) {
+      writer.keepUninformed(LAG_NANOS);
+      SegmentDescription segment = SegmentDescription.of(id, last);
+      sealer.inThisLife(() -> sealer.seals().writerEnded(segment, "a false suspicion")).run();
+    }
+  }
+
+  /// Leaves the last acknowledged records readable only on a node that is down. Half of the time
+  /// the third replica has them too.
+  private void loseWriterAndDamageFollower() {
+    PartitionId id = new PartitionId(TOPIC, world.below(PARTITIONS));
+    SegmentRecord last = Objects.requireNonNull(log.newest().partition(id)).last();
+    List<SimulatedHost> followers = new ArrayList<>(nodes);
+    SimulatedHost writer = followers.remove(last.writer().node().value() - 1);
+    SimulatedHost victim = followers.remove(world.below(followers.size()));
+    if (world.below(2) == 0) {
+      network.isolate(followers.getFirst().nodeId().value(), LAG_NANOS);
+    }
+    world.after(
+        LAG_NANOS,
+        () -> {
+          ReplicaFile file = victim.store().file(last.id());
+          boolean isUndisturbed = !world.isCalm() && nodes.stream().allMatch(SimulatedHost::isUp);
+          if (isUndisturbed && file != null && !file.isSealed() && losses.mayLose(victim)) {
+            flip(victim, file);
+            writer.keepDown(AWAY_NANOS);
           }
         });
   }
@@ -545,109 +594,21 @@ public final class ClusterSimulation {
     node.inThisLife(() -> Trims.request(node, id, target)).run();
   }
 
-  /// Whether a store's copies may be lost: then still fewer than Qa of each segment are.
-  private boolean mayLose(SimulatedHost victim) {
-    for (Map.Entry<PartitionId, PartitionRecord> each : partitions().entrySet()) {
-      PartitionRecord partition = each.getValue();
-      int factor = ReplicaRouter.replicationFactor(log.newest(), each.getKey());
-      PendingRewrite pending = partition.compaction().pending();
-      if (pending != null && !mayLose(victim, pending)) {
-        return false;
-      }
-      for (SegmentRecord segment : partition.chain()) {
-        List<ReplicaId> listed = listed(segment);
-        int lost = 0;
-        for (ReplicaId replica : listed) {
-          lost += !replica.equals(victim.replica()) && isLost(segment, replica) ? 1 : 0;
-        }
-        // A finished repair may still take the place of a healthy replica, unless the metadata
-        // knows that another one is lost.
-        ReplicaFile file = victim.store().file(segment.id());
-        boolean counts =
-            listed.contains(victim.replica())
-                || (file != null && file.isSealed() && !isLossKnown(listed));
-        // A lowered replication factor can leave fewer replicas than the ack quorum, and the
-        // removal of the others may be on its way.
-        int staying = segment.isSealed() ? Math.min(listed.size(), factor) : listed.size();
-        if (counts && lost + 1 >= Math.min(segment.ackQuorum(), staying)) {
-          return false;
-        }
-      }
-    }
-    return true;
-  }
-
-  private boolean isLossKnown(List<ReplicaId> replicas) {
-    LivenessView known = LivenessView.of(log.newest(), List.of());
-    return log.newest().featureLevel().isAtLeast(FeatureLevel.COMPACTION)
-        && !replicas.stream().allMatch(known::isRegistered);
-  }
-
-  /// Any two targets that have reported may become the output's only holders.
-  private boolean mayLose(SimulatedHost victim, PendingRewrite rewrite) {
-    if (!rewrite.targets().contains(victim.replica())) {
-      return true;
-    }
-    for (ReplicaId target : rewrite.targets()) {
-      SimulatedHost node = nodes.get(target.node().value() - 1);
-      ReplicaFile file = node.store().file(rewrite.output());
-      if (node != victim
-          && (!node.replica().equals(target) || (file != null && !file.bad.isEmpty()))) {
-        return false;
-      }
-    }
-    return replicationFactor > 1;
-  }
-
-  private static List<ReplicaId> listed(SegmentRecord segment) {
-    return segment.state() instanceof SegmentState.Sealed sealed
-        ? sealed.replicas()
-        : segment.replicas();
-  }
-
-  /// Whether a store has less of a segment than it once had synced.
-  private boolean isLost(SegmentRecord segment, ReplicaId replica) {
-    ClusterStore store = nodes.get(replica.node().value() - 1).store();
-    if (!store.incarnation().equals(replica.incarnation())) {
-      return true;
-    }
-    long ever = history.everSynced(segment, replica);
-    if (segment.state() instanceof SegmentState.Sealed sealed) {
-      ever = Math.min(ever, sealed.endOffset());
-    }
-    ReplicaFile file = store.file(segment.id());
-    long now = file == null ? segment.baseOffset() : file.readableSyncedEnd();
-    return now < ever
-        || (file != null
-            && !file.isSealed()
-            && !(file.damaged.isEmpty() && file.inDoubt.isEmpty() && !file.wasPowerLost));
-  }
-
   private void wipe(SimulatedHost victim) {
-    if (replicationFactor > 1 && mayLose(victim) && !isAnotherStoreListed(victim)) {
+    if (losses.mayWipe(victim)) {
       victim.wipe();
     }
   }
 
-  /// Whether the metadata still has a store of another node that is gone. A segment may yet be
-  /// opened on it; with a second one such a segment would be without Qr from its beginning, which
-  /// only a force-seal ends.
-  private boolean isAnotherStoreListed(SimulatedHost victim) {
-    for (SimulatedHost node : nodes) {
-      NodeRecord known = log.newest().node(node.nodeId());
-      if (node != victim && known != null && !known.replica().equals(node.replica())) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   private void flip(SimulatedHost victim) {
     List<ReplicaFile> files = List.copyOf(victim.store().files.values());
-    if (files.isEmpty() || !mayLose(victim)) {
+    if (files.isEmpty() || !losses.mayLose(victim)) {
       return;
     }
-    ReplicaFile file = files.get(world.below(files.size()));
+    flip(victim, files.get(world.below(files.size())));
+  }
+
+  private void flip(SimulatedHost victim, ReplicaFile file) {
     if (victim.store().flip(file, world.below(2) == 0)) {
       world.count(
           file.isSealed() ? ClusterFault.BIT_FLIP_IN_SEALED : ClusterFault.BIT_FLIP_IN_OPEN);

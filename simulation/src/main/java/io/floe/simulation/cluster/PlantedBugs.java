@@ -13,6 +13,7 @@ import io.floe.model.metadata.PartitionRecord;
 import io.floe.simulation.World;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// The bugs that a simulation plants in a node's handling of its replicas and producer state.
 final class PlantedBugs {
@@ -20,6 +21,9 @@ final class PlantedBugs {
 
   private final SimulatedHost node;
   private final List<SimulatedHost> nodes;
+
+  /// Deliveries of recovery requests that wait until this node reports for a later attempt.
+  private final Map<SegmentId, Runnable> heldBack = new TreeMap<>();
 
   PlantedBugs(SimulatedHost node, List<SimulatedHost> nodes) {
     this.node = node;
@@ -56,6 +60,28 @@ final class PlantedBugs {
         false,
         new ReplicaStart(
             true, true, end, file.digestOf(file.synced), end, List.of(), List.of(), 0));
+  }
+
+  /// Delays a first attempt's recovery request until a later attempt has fenced its target. A
+  /// replica that ignores attempts then takes it, which random delays alone almost never show.
+  ///
+  /// @return whether the caller must not send it
+  boolean holdsBack(ReplicationMessage.Recover message, NodeId to) {
+    if (node.bug != ClusterBug.RECOVERY_WRITE_OF_AN_OLDER_ATTEMPT || message.attempt() > 1) {
+      return false;
+    }
+    SimulatedHost target = nodes.get(to.value() - 1);
+    target.bugs.heldBack.put(
+        message.segment(),
+        () -> target.receive(node.nodeId().value(), message, ClusterNetwork.Payload.NONE));
+    return true;
+  }
+
+  void afterReport(ReplicationMessage.FenceReport report) {
+    Runnable delivery = report.attempt() > 1 ? heldBack.remove(report.segment()) : null;
+    if (delivery != null) {
+      node.later(delivery);
+    }
   }
 
   /// Lets a recovery write arrive again, later and with its bytes, when the copy that they are of

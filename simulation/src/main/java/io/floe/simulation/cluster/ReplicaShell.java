@@ -172,18 +172,14 @@ final class ReplicaShell implements ReplicaEffects {
   @Override
   public void send(NodeId to, ReplicationMessage message) {
     switch (message) {
-      case ReplicationMessage.FenceReport report ->
-          node.history.reported(
-              segment,
-              node.replica(),
-              report.attempt(),
-              report.endOffset(),
-              report.recordedEnd(),
-              fenceOnDisk());
+      case ReplicationMessage.FenceReport report -> {
+        checkReport(report);
+        node.bugs.afterReport(report);
+      }
       case ReplicationMessage.FenceRefused refused -> world.count(ClusterFault.FENCE_REFUSED);
       case ReplicationMessage.Recovered recovered -> {
         world.count(ClusterFault.COPY_RECOVERED);
-        node.history.trace.complete(node.nodeId().value(), segment.id(), recovered.attempt());
+        node.history.completed(segment, node.replica(), recovered.attempt());
       }
       case ReplicationMessage.RecoverFailed failed -> {
         world.count(ClusterFault.RECOVERY_FAILED);
@@ -196,9 +192,23 @@ final class ReplicaShell implements ReplicaEffects {
     node.send(to.value(), message, Payload.NONE);
   }
 
-  private long fenceOnDisk() {
+  private void checkReport(ReplicationMessage.FenceReport report) {
     ReplicaFile file = node.store().file(segment.id());
-    return file == null ? 0 : file.fence;
+    node.history.reported(
+        segment,
+        node.replica(),
+        report.attempt(),
+        report.endOffset(),
+        report.recordedEnd(),
+        file == null ? 0 : file.fence);
+    // A write that the report leaves out becomes durable later, and its writer may count it.
+    ClusterHistory.check(
+        file == null || file.endOffset() <= report.recordedEnd(),
+        "I5 NoAckPastSeal",
+        "%s reports the end %s of %s",
+        node,
+        report.recordedEnd(),
+        file);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.floe.consensus.node.SealCoordinator;
 import io.floe.consensus.node.SealEffects;
 import io.floe.consensus.node.SealEvent;
 import io.floe.consensus.placement.LivenessView;
+import io.floe.consensus.placement.SealTrigger;
 import io.floe.consensus.placement.SealTriggers;
 import io.floe.consensus.replication.core.sealer.SealerCore;
 import io.floe.consensus.replication.core.sealer.SealerSettings;
@@ -19,6 +20,7 @@ import io.floe.model.SegmentId;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.simulation.World;
 import io.floe.simulation.cluster.ClusterNetwork.Payload;
+import java.util.List;
 import java.util.Set;
 
 /// The simulator's shell of a [SealCoordinator], for one incarnation of a node.
@@ -38,6 +40,9 @@ final class SealShell implements SealEffects {
   private final SimulatedHost node;
   private final World<ClusterFault> world;
   final SealCoordinator core;
+
+  /// Whether a failure detector has reported a change since the last tick.
+  private boolean hasLivenessChanged;
 
   SealShell(SimulatedHost node) {
     this.node = node;
@@ -61,6 +66,23 @@ final class SealShell implements SealEffects {
 
   void step(SealEvent event) {
     core.step(event, world.nowNanos());
+    if (event instanceof SealEvent.Session || event instanceof SealEvent.Reachable) {
+      hasLivenessChanged = true;
+    } else if (event instanceof SealEvent.Tick && hasLivenessChanged) {
+      hasLivenessChanged = false;
+      checkNoSealIsOverlooked();
+    }
+  }
+
+  /// A failover starts within one tick of the change that calls for it. The check at the end of a
+  /// run cannot see a delay, or a seal that only a later fault set off.
+  private void checkNoSealIsOverlooked() {
+    if (core.isIdle()) {
+      List<SealTrigger> needed =
+          SealTriggers.plan(
+              node.livenessView().now(), node.nodeId(), SETTINGS.triggers(), _ -> false, Set.of());
+      ClusterHistory.check(needed.isEmpty(), "liveness", "%s overlooks %s", node, needed);
+    }
   }
 
   void writerEnded(SegmentDescription segment, String reason) {
@@ -95,6 +117,9 @@ final class SealShell implements SealEffects {
 
   @Override
   public void send(NodeId to, ReplicationMessage message) {
+    if (message instanceof ReplicationMessage.Recover held && node.bugs.holdsBack(held, to)) {
+      return;
+    }
     node.send(to.value(), message, Payload.NONE);
     if (message instanceof ReplicationMessage.Recover recover) {
       if (recover.description().replicas().stream()

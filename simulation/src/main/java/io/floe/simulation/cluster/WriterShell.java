@@ -454,6 +454,7 @@ final class WriterShell implements WriterEffects {
   }
 
   void durable(long endOffset) {
+    node.history.replicaAcked(segment, node.replica(), endOffset);
     step(new WriterEvent.DurableEnd(segment.id(), ownReplica, endOffset));
   }
 

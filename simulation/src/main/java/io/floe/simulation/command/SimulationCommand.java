@@ -45,15 +45,16 @@ import org.jspecify.annotations.Nullable;
 /// [TransactionBug]), `--trace FILE` (of `--raft --seed N`: what the members did, of `--cluster
 /// --seed N`: what was done with the first partition, for `./floe dev spec trace FILE`), `--trims`,
 /// `--forced-seals`, `--written`, `--single-replica`, `--uninformed-writers`, `--moving-producers`,
-/// `--drains`, `--assignments`, `--transactions` (of `--cluster`, see [ClusterSimulation.Special]),
-/// `--compaction` (of `--cluster`, alone or with one of those; its bugs are [CompactionBug]),
-/// `--quiet`.
+/// `--drains`, `--assignments`, `--hard-seals`, `--transactions` (of `--cluster`, see
+/// [ClusterSimulation.Special]), `--compaction` (of `--cluster`, alone or with one of those; its
+/// bugs are [CompactionBug]), `--quiet`.
 public final class SimulationCommand {
   private static final String USAGE =
       "usage: [--raft | --cluster] --seed N | --seeds A..B [--steps N] [--crash-at N] [--bug NAME]"
           + " [--trace FILE] [--quiet]"
           + " [--trims | --forced-seals | --written | --uninformed-writers | --drains"
-          + " | --single-replica | --assignments | --moving-producers | --transactions]"
+          + " | --single-replica | --assignments | --moving-producers | --hard-seals"
+          + " | --transactions]"
           + " [--compaction]";
 
   /// So many seeds must have gone through everything.
@@ -150,6 +151,10 @@ public final class SimulationCommand {
         beSpecial(ClusterSimulation.Special.MOVING_PRODUCERS);
         continue;
       }
+      if (option.equals("--hard-seals")) {
+        beSpecial(ClusterSimulation.Special.HARD_SEALS);
+        continue;
+      }
       if (option.equals("--single-replica")) {
         beSpecial(ClusterSimulation.Special.SINGLE_REPLICA);
         continue;
@@ -203,6 +208,7 @@ public final class SimulationCommand {
         special != ClusterSimulation.Special.FORCED_SEALS
             && special != ClusterSimulation.Special.DRAINS
             && special != ClusterSimulation.Special.ASSIGNMENTS
+            && special != ClusterSimulation.Special.HARD_SEALS
             && special != ClusterSimulation.Special.SINGLE_REPLICA
             && special != ClusterSimulation.Special.TRANSACTIONS
             && special != ClusterSimulation.Special.WRITTEN;
@@ -327,6 +333,7 @@ public final class SimulationCommand {
       case UNINFORMED_WRITERS -> "--cluster --uninformed-writers ";
       case DRAINS -> "--cluster --drains ";
       case ASSIGNMENTS -> "--cluster --assignments ";
+      case HARD_SEALS -> "--cluster --hard-seals ";
       case TRANSACTIONS -> "--cluster --transactions ";
       case MOVING_PRODUCERS -> "--cluster --moving-producers ";
     };

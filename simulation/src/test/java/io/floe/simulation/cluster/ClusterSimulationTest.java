@@ -118,6 +118,7 @@ class ClusterSimulationTest {
         "UNINFORMED_WRITERS",
         "DRAINS",
         "ASSIGNMENTS",
+        "HARD_SEALS",
         "MOVING_PRODUCERS",
         "SINGLE_REPLICA"
       })
@@ -162,6 +163,24 @@ class ClusterSimulationTest {
     ClusterSimulation.Plan plan =
         new ClusterSimulation.Plan(seed, steps, null, ClusterSimulation.Special.ASSIGNMENTS);
     assertThat(ClusterSimulation.run(plan, null).steps()).isGreaterThan(steps);
+  }
+
+  /// One of a segment's two replicas is damaged, and so is the only other store's partial copy.
+  @Test
+  void aSealEndsWithOnlyOneIntactReplica() {
+    ClusterSimulation.Plan plan =
+        new ClusterSimulation.Plan(2851, STEPS, null, ClusterSimulation.Special.ASSIGNMENTS);
+    assertThat(ClusterSimulation.run(plan, null).steps()).isGreaterThan(STEPS);
+  }
+
+  /// These seeds draw a second loss of a segment whose ack quorum is 2. The first one hit a replica
+  /// that a seal (2713, 3757) or a repair (4613) had completed, before the metadata listed it.
+  @ParameterizedTest
+  @ValueSource(longs = {2713, 3757, 4613})
+  void countsTheLossOfAReplicaThatIsNotListedYet(long seed) {
+    ClusterSimulation.Plan plan =
+        new ClusterSimulation.Plan(seed, STEPS, null, ClusterSimulation.Special.ASSIGNMENTS);
+    assertThat(ClusterSimulation.run(plan, null).steps()).isGreaterThan(STEPS);
   }
 
   /// A producer's second batch reaches a new writer before its first.

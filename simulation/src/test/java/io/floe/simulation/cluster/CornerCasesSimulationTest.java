@@ -111,6 +111,11 @@ class CornerCasesSimulationTest {
   }
 
   @Test
+  void aDamagedReplicaDoesNotBlockASealWithoutASpareNode() {
+    endsWith(Special.HARD_SEALS, EnumSet.of(ClusterOutcome.SEALED_BELOW_THE_ACK_QUORUM));
+  }
+
+  @Test
   void ofTwoSealersOrOneThatDiesTheHighestAttemptCounts() {
     endsWith(
         ClusterOutcome.SEALED_BY_THE_HIGHEST_ATTEMPT,

@@ -37,6 +37,10 @@ class PlantedClusterBugsSimulationTest {
       case LEADERSHIP_NOT_CHECKED, ASKED_WHILE_PROPOSED ->
           ClusterSimulation.Special.UNINFORMED_WRITERS;
       case UNSYNCED_NOT_IN_DOUBT -> ClusterSimulation.Special.WRITTEN;
+      case WRITER_NOT_STOPPED_BY_A_FENCE,
+          DOWN_REPLICA_COUNTED_AS_LOST,
+          BELOW_QUORUM_WITHOUT_DAMAGE ->
+          ClusterSimulation.Special.HARD_SEALS;
       default -> ClusterSimulation.Special.NONE;
     };
   }
@@ -66,7 +70,6 @@ class PlantedClusterBugsSimulationTest {
     return switch (bug) {
       case RECOVERY_QUORUM_ONE_LESS -> 14;
       case NO_ATTEMPT_CHECK_AT_THE_COMMIT -> 108;
-      case RECOVERY_WRITE_OF_AN_OLDER_ATTEMPT -> 470;
       case WIPED_STORE_COUNTS -> 290;
       case APPEND_AFTER_A_PROPOSED_ROLL -> 8;
       case PAGE_CACHE_COUNTED_DURABLE -> 14;
@@ -81,6 +84,10 @@ class PlantedClusterBugsSimulationTest {
       case ASKED_WHILE_PROPOSED -> 89;
       case FORMER_STORE_REGISTERED_LATE -> 105;
       case LOST_SESSION_NEVER_RESTORED -> 7;
+      case WRITER_NOT_STOPPED_BY_A_FENCE -> 26;
+      case DOWN_REPLICA_COUNTED_AS_LOST -> 10;
+      case BELOW_QUORUM_WITHOUT_DAMAGE -> 5;
+      case NO_PLAN_AFTER_A_LIVENESS_CHANGE -> 2;
       default -> 1;
     };
   }
@@ -98,10 +105,12 @@ class PlantedClusterBugsSimulationTest {
     return switch (bug) {
       case FENCE_NOT_PERSISTED, TAIL_READ_BEFORE_THE_FENCE, FENCE_WITHOUT_CREATING ->
           List.of("I4", "I5");
-      case RECOVERY_QUORUM_ONE_LESS, DAMAGED_COUNTED_AS_SHORT -> List.of("I4");
+      case RECOVERY_QUORUM_ONE_LESS, DAMAGED_COUNTED_AS_SHORT, DOWN_REPLICA_COUNTED_AS_LOST ->
+          List.of("I4");
+      case WRITER_NOT_STOPPED_BY_A_FENCE -> List.of("I4", "I5", "I19");
       case WIPED_STORE_COUNTS -> List.of("I4", "I5", "I7", "I13");
       case NO_ATTEMPT_CHECK_AT_THE_COMMIT -> List.of("I4", "I6", "I7");
-      case RECOVERY_WRITE_OF_AN_OLDER_ATTEMPT -> List.of("I7");
+      case RECOVERY_WRITE_OF_AN_OLDER_ATTEMPT, BELOW_QUORUM_WITHOUT_DAMAGE -> List.of("I7");
       case READS_EXPOSED_TO_THE_DURABLE_END -> List.of("I10");
       case SEGMENT_RESUMED_AFTER_RESTART -> List.of("I2");
       case APPEND_AFTER_A_PROPOSED_ROLL -> List.of("I5");
@@ -121,7 +130,8 @@ class PlantedClusterBugsSimulationTest {
       case SEALERS_PREEMPT_EACH_OTHER,
           LOST_SESSION_NEVER_RESTORED,
           IDLE_REPLICA_IGNORES_A_FENCE,
-          NO_SEAL_AFTER_A_WRITER_RESTART ->
+          NO_SEAL_AFTER_A_WRITER_RESTART,
+          NO_PLAN_AFTER_A_LIVENESS_CHANGE ->
           List.of("liveness");
       case LEADERSHIP_NOT_CHECKED, ASKED_WHILE_PROPOSED -> List.of("I20");
       case FORMER_STORE_REGISTERED_LATE -> List.of("I13");

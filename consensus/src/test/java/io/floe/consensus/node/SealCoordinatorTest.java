@@ -1,0 +1,147 @@
+package io.floe.consensus.node;
+
+import static io.floe.consensus.placement.PlacementCluster.node;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.consensus.placement.DeprioritizedNodes;
+import io.floe.consensus.placement.LivenessView;
+import io.floe.consensus.placement.PlacementCluster;
+import io.floe.consensus.replication.message.ReplicationMessage;
+import io.floe.consensus.replication.message.SegmentDescription;
+import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
+import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.MetadataState;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// When a follower of a segment with three replicas begins a seal.
+class SealCoordinatorTest {
+  private static final PartitionId PARTITION = PlacementCluster.partition(1, 0);
+  private static final Set<NodeId> ALL = Set.of(node(0), node(1), node(2));
+  private static final long SECOND_NANOS = 1_000_000_000L;
+
+  private final PlacementCluster cluster = PlacementCluster.of(3);
+  private final List<MetadataCommand> proposed = new ArrayList<>();
+  private final Queue<SealEvent> scheduled = new ArrayDeque<>();
+  private SealCoordinator coordinator;
+  private long nowNanos;
+
+  private final SealEffects effects =
+      new SealEffects() {
+        @Override
+        public void publish(LivenessView view) {}
+
+        @Override
+        public void send(NodeId to, ReplicationMessage message) {}
+
+        @Override
+        public void propose(MetadataCommand command) {
+          proposed.add(command);
+        }
+
+        @Override
+        public void askWhoIsHeard() {}
+
+        @Override
+        public void schedule(SealEvent event, long delayNanos) {
+          if (delayNanos == 0) {
+            scheduled.add(event);
+          }
+        }
+
+        @Override
+        public void notice(SegmentDescription segment, Notice notice, String detail) {}
+      };
+
+  @BeforeEach
+  void start() {
+    cluster.topic(1, 1, 3);
+    NodeId self = node(cluster.nodesOf(PARTITION).get(1));
+    LivenessTracker liveness =
+        new LivenessTracker(self, ALL, Long.MAX_VALUE, new DeprioritizedNodes(1), NodeRules.SAFE);
+    coordinator =
+        new SealCoordinator(
+            self,
+            metadata(),
+            liveness,
+            SealCoordinator.Settings.DEFAULT,
+            SealCoordinator.Hooks.NONE,
+            effects,
+            nowNanos);
+    sessions(true);
+    pass(1);
+  }
+
+  private MetadataState metadata() {
+    return cluster.livenessView().metadata();
+  }
+
+  private void step(SealEvent event) {
+    scheduled.add(event);
+    while (!scheduled.isEmpty()) {
+      coordinator.step(scheduled.remove(), nowNanos);
+    }
+  }
+
+  private void sessions(boolean isOpen) {
+    ALL.forEach(peer -> step(new SealEvent.Session(peer, isOpen)));
+  }
+
+  private void pass(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      nowNanos += SECOND_NANOS;
+      step(new SealEvent.Tick(0, ALL));
+    }
+  }
+
+  private void raiseLevel() {
+    FeatureLevel level = FeatureLevel.CLUSTER_SETTINGS;
+    cluster.apply(MetadataCommand.RaiseFeatureLevel.supportedByAll(metadata(), level));
+    step(new SealEvent.Applied(metadata(), List.of(new MetadataEvent.FeatureLevelRaised(level))));
+  }
+
+  /// The periodic plan stops once all nodes are connected, so only the change itself can start it.
+  @Test
+  void sealsForAWriterThatRestartedDuringAPartitionOnceThePartitionHeals() {
+    sessions(false);
+    int writer = cluster.writerOf(PARTITION);
+    cluster.register(writer, 100 + writer, 2, null);
+    MetadataEvent registered = new MetadataEvent.NodeRegistered(metadata().node(node(writer)));
+    step(new SealEvent.Applied(metadata(), List.of(registered)));
+    pass(5);
+    assertThat(proposed).as("without a recovery quorum").isEmpty();
+
+    sessions(true);
+    pass(2);
+    assertThat(proposed).singleElement().isInstanceOf(MetadataCommand.BeginSeals.class);
+  }
+
+  @Test
+  void sealsForADamagedReplicaThatTheWriterHasNotRolledAwayFrom() {
+    raiseLevel();
+    pass(1);
+    step(new SealEvent.ReplicaDamaged(cluster.last(PARTITION).id()));
+    pass(12);
+    assertThat(proposed).isEmpty();
+    pass(1);
+    assertThat(proposed).singleElement().isInstanceOf(MetadataCommand.BeginSeals.class);
+  }
+
+  @Test
+  void sealsForADamagedReplicaOnceTheFeatureLevelAllowsIt() {
+    step(new SealEvent.ReplicaDamaged(cluster.last(PARTITION).id()));
+    pass(60);
+    assertThat(proposed).isEmpty();
+    raiseLevel();
+    pass(13);
+    assertThat(proposed).singleElement().isInstanceOf(MetadataCommand.BeginSeals.class);
+  }
+}
