@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.ReplicationRig;
+import io.floe.actors.replication.ScriptedPeer;
 import io.floe.consensus.replication.core.FollowerEvent;
 import io.floe.consensus.replication.core.FollowerSettings;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.SegmentId;
+import io.floe.model.StoreIncarnation;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.storage.OpenSegment;
@@ -40,6 +42,57 @@ class FollowerLinkTest {
     }
   }
 
+  private FollowerLink link(DataPlane plane, OpenSegment segment, SegmentReads file) {
+    return new FollowerLink(
+        plane,
+        new SegmentRecord(
+            SEGMENT,
+            1,
+            0,
+            SELF.writer(),
+            List.of(SELF.replica(), OTHER.replica()),
+            2,
+            new SegmentState.Open()),
+        1,
+        FollowerSettings.DEFAULT,
+        segment,
+        file,
+        Runnable::run,
+        later::add,
+        event -> {},
+        damaged::add);
+  }
+
+  @Test
+  void repeatsAnUnansweredLeadershipCheckWhenTheFollowerStarts(@TempDir Path dir) throws Exception {
+    StoreIncarnation store = OTHER.replica().incarnation();
+    var started =
+        new SegmentWriterCommand.Followed(
+            OTHER.id(),
+            new FollowerEvent.StatusTold(
+                new ReplicationMessage.Status(SEGMENT, store, 1, 0, 0, 0, true)));
+    try (ScriptedPeer peer = new ScriptedPeer(dir)) {
+      peer.watch(SEGMENT);
+      FollowerLink link =
+          link(
+              peer.testedPlane(),
+              fake(OpenSegment.class, (_, _) -> 0L),
+              fake(SegmentReads.class, (_, _) -> null));
+
+      link.checkLeadership(1);
+      link.receive(started);
+      link.receive(
+          new SegmentWriterCommand.LeadershipAnswered(
+              OTHER.id(), new ReplicationMessage.LeadershipReply(SEGMENT, store, 1, 0)));
+      link.receive(started);
+      link.checkLeadership(2);
+
+      for (long nonce : new long[] {1, 1, 2}) {
+        assertThat(peer.next(ReplicationMessage.LeadershipCheck.class).nonce()).isEqualTo(nonce);
+      }
+    }
+  }
+
   @Test
   void readsADamagedFileAgainOnlyAfterAPause(@TempDir Path dir) throws Exception {
     OpenSegment segment =
@@ -52,25 +105,7 @@ class FollowerLinkTest {
               throw new StoreException(StoreException.Category.DAMAGED, "for the test");
             });
     try (DataPlane plane = ReplicationRig.plane(dir)) {
-      FollowerLink link =
-          new FollowerLink(
-              plane,
-              new SegmentRecord(
-                  SEGMENT,
-                  1,
-                  0,
-                  SELF.writer(),
-                  List.of(SELF.replica(), OTHER.replica()),
-                  2,
-                  new SegmentState.Open()),
-              1,
-              FollowerSettings.DEFAULT,
-              segment,
-              file,
-              Runnable::run,
-              later::add,
-              event -> {},
-              damaged::add);
+      FollowerLink link = link(plane, segment, file);
       link.step(new FollowerEvent.Tick(0));
       link.step(new FollowerEvent.SessionOpened());
       link.step(

@@ -209,8 +209,11 @@ class SegmentWriterTest {
     MetadataProtocol.Submit roll = rig.proposal();
     roll.replyTo().tell(rig.applyOnly(roll));
     router.expectMessageClass(PartitionCommand.Closing.class);
+    CompletableFuture<Boolean> isLeader = new CompletableFuture<>();
+    writer.tell(new PartitionCommand.Confirm(isLeader));
     writer.tell(SegmentWriterCommand.Delete.DELETE);
     refused(waits, AppendResult.Reason.UNKNOWN_PARTITION);
+    assertThat(isLeader.get(60, TimeUnit.SECONDS)).isFalse();
     router.expectTerminated(writer);
   }
 

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Two connected data planes: that of the node under test, and that of another node whose writer,
 /// sealer and repair source a test plays.
-final class ScriptedPeer implements AutoCloseable {
+public final class ScriptedPeer implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /// More than the messages that an actor sends itself before it answers.
@@ -41,7 +41,7 @@ final class ScriptedPeer implements AutoCloseable {
   private final BlockingQueue<ReplicationMessage> heard = new LinkedBlockingQueue<>();
   private long nonce;
 
-  ScriptedPeer(Path dir) throws TransportException {
+  public ScriptedPeer(Path dir) throws TransportException {
     this(plane(SELF.id(), dir), dir);
   }
 
@@ -70,12 +70,12 @@ final class ScriptedPeer implements AutoCloseable {
   }
 
   /// The data plane of the node under test.
-  DataPlane testedPlane() {
+  public DataPlane testedPlane() {
     return tested;
   }
 
   /// Listens for what the tested node says about this segment, and forgets earlier messages.
-  void watch(SegmentId segment) {
+  public void watch(SegmentId segment) {
     heard.clear();
     Inbox inbox = new Inbox(segment);
     peer.owner(inbox);
@@ -88,7 +88,7 @@ final class ScriptedPeer implements AutoCloseable {
   }
 
   /// Returns the next message of a type, skipping others.
-  <T extends ReplicationMessage> T next(Class<T> type) throws InterruptedException {
+  public <T extends ReplicationMessage> T next(Class<T> type) throws InterruptedException {
     while (true) {
       ReplicationMessage message = next();
       if (type.isInstance(message)) {
