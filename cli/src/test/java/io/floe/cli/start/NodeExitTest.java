@@ -10,6 +10,8 @@ import io.floe.cli.process.Launcher;
 import io.floe.cli.process.ReadyLine;
 import io.floe.model.EssentialThreads;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -91,6 +93,19 @@ final class NodeExitTest {
   }
 
   private void launch(String... more) throws IOException {
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(
+                "start",
+                "--data-dir=" + dir.resolve("data"),
+                "--kafka=127.0.0.1:0",
+                "--cluster=127.0.0.1:0",
+                "--http=off"));
+    arguments.addAll(List.of(more));
+    floe(arguments);
+  }
+
+  private void floe(List<String> arguments) throws IOException {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -102,13 +117,8 @@ final class NodeExitTest {
                 "-Dlogback.configurationFile=" + Floe.class.getResource("/logback.xml"),
                 "-cp",
                 System.getProperty("java.class.path"),
-                Program.class.getName(),
-                "start",
-                "--data-dir=" + dir.resolve("data"),
-                "--kafka=127.0.0.1:0",
-                "--cluster=127.0.0.1:0",
-                "--http=off"));
-    command.addAll(List.of(more));
+                Program.class.getName()));
+    command.addAll(arguments);
     process = new ProcessBuilder(command).redirectError(dir.resolve("log").toFile()).start();
   }
 
@@ -218,5 +228,21 @@ final class NodeExitTest {
 
     assertThat(signal("TERM")).isZero();
     assertThat(log()).contains("planted").doesNotContain("fatal");
+  }
+
+  @Test
+  @Tag("full")
+  void aClientCommandExitsWithOneAfterAnErrorInAnyThread() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+      floe(List.of("topic", "list", "--bootstrap=127.0.0.1:" + silent.getLocalPort()));
+      try (var _ = silent.accept()) {
+        cause("error");
+
+        assertThat(process.waitFor()).isEqualTo(1);
+      }
+    }
+    assertThat(log())
+        .contains("floe: unexpected error in thread", "planted")
+        .containsOnlyOnce("floe: ");
   }
 }
