@@ -36,6 +36,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -187,6 +188,16 @@ final class LimitFindingsTest {
   }
 
   @Test
+  void namesTheLimitOfAPatternOfTransactionalIds() {
+    try (Admin admin = Admin.create(client())) {
+      var options = new ListTransactionsOptions().filterOnTransactionalIdPattern("x".repeat(1_001));
+      assertThatThrownBy(admin.listTransactions(options).all()::get);
+    }
+
+    assertThat(awaitFinding(Limit.TRANSACTION_PATTERN)).contains("too long");
+  }
+
+  @Test
   void tellsTheLimitsOfATopicFromThatOfTheListener() {
     try (var plain = producer("batch.size", 0);
         var gzip = producer("compression.type", "gzip")) {
@@ -251,7 +262,8 @@ final class LimitFindingsTest {
     // A Metadata request of version 1.
     send(kafka, ByteBuffer.allocate(70_004).putInt(70_000).putShort((short) 3).putShort((short) 1));
 
-    assertThat(awaitFinding(Limit.KAFKA_REQUEST_BYTES)).contains("41943040 bytes");
+    assertThat(awaitFinding(Limit.KAFKA_REQUEST_BYTES))
+        .contains("refused a request", "41943040 bytes");
     assertThat(awaitFinding(Limit.KAFKA_OTHER_REQUEST_BYTES)).contains("70000 bytes");
     exceedConnections(kafka, KAFKA_CONNECTIONS_MAX, Limit.KAFKA_CONNECTIONS_PER_ADDRESS);
   }

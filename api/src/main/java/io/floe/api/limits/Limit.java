@@ -81,6 +81,8 @@ public enum Limit {
   PARTITION_TRANSACTIONS(
       fixed("open transactions per partition"), "end transactions sooner, or add partitions"),
 
+  TRANSACTION_PATTERN(fixed("a pattern of transactional ids"), "use a simpler pattern"),
+
   CLASSIC_GROUP_SIZE(setting("floe.groups.kafka.group.max.size"), "run fewer members"),
   CONSUMER_GROUP_SIZE(setting("floe.groups.kafka.group.consumer.max.size"), "run fewer members"),
   STREAMS_GROUP_SIZE(setting("floe.groups.kafka.group.streams.max.size"), "run fewer members"),

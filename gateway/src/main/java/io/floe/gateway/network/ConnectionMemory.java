@@ -24,6 +24,9 @@ final class ConnectionMemory implements MemoryPool {
 
   private volatile @Nullable ByteBuffer own;
 
+  /// Kafka's selector tries the request once more while it closes the connection.
+  private boolean hasReportedLimit;
+
   ConnectionMemory(Session session, RequestMemory shared, int requestBytesMax) {
     this.session = session;
     this.shared = shared;
@@ -62,8 +65,11 @@ final class ConnectionMemory implements MemoryPool {
                 isLoggedIn
                     ? "(floe.gateway.request-bytes-max)"
                     : "before a login (floe.security.authentication.frame-bytes-max)");
-    Limit limit = isLoggedIn ? Limit.KAFKA_REQUEST_BYTES : Limit.LOGIN_FRAME_BYTES;
-    listener.refusals().record(limit, reason, session.caller());
+    if (!hasReportedLimit) {
+      hasReportedLimit = true;
+      Limit limit = isLoggedIn ? Limit.KAFKA_REQUEST_BYTES : Limit.LOGIN_FRAME_BYTES;
+      listener.refusals().record(limit, reason, session.caller());
+    }
     if (!isLoggedIn) {
       session.fail(null, Login.NONE, reason);
     }

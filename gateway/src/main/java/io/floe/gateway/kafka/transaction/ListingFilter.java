@@ -45,7 +45,7 @@ final class ListingFilter {
   }
 
   private static Pattern compile(String text) {
-    if (text.length() > PATTERN_LENGTH_MAX || isTooRepetitive(text)) {
+    if (isTooLarge(text)) {
       throw new InvalidRegularExpression("the pattern of transactional ids is too large");
     }
     try {
@@ -53,6 +53,10 @@ final class ListingFilter {
     } catch (PatternSyntaxException e) {
       throw new InvalidRegularExpression("the pattern of transactional ids is malformed");
     }
+  }
+
+  static boolean isTooLarge(@Nullable String pattern) {
+    return pattern != null && (pattern.length() > PATTERN_LENGTH_MAX || isTooRepetitive(pattern));
   }
 
   /// Only repetitions of groups can be nested. This assumes that all of those are.

@@ -1,6 +1,7 @@
 package io.floe.gateway.kafka.transaction;
 
-import io.floe.api.log.MetadataView;
+import io.floe.api.limits.Limit;
+import io.floe.api.log.Log;
 import io.floe.api.transaction.Transactions;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.TransactionErrors;
@@ -28,13 +29,13 @@ import org.apache.kafka.common.requests.ListTransactionsResponse;
 ///
 /// Thread-safety: stateless.
 public final class TransactionAdminRequests {
-  private final MetadataView log;
+  private final Log log;
   private final Transactions transactions;
   private final Executor workers;
 
   /// @param transactions this node's coordinators, which forward nothing
   /// @param workers filter listings, which can take long
-  public TransactionAdminRequests(MetadataView log, Transactions transactions, Executor workers) {
+  public TransactionAdminRequests(Log log, Transactions transactions, Executor workers) {
     this.log = log;
     this.transactions = transactions;
     this.workers = workers;
@@ -46,6 +47,10 @@ public final class TransactionAdminRequests {
   }
 
   private void listNow(Call<ListTransactionsRequest> call) {
+    if (ListingFilter.isTooLarge(call.request().data().transactionalIdPattern())) {
+      log.refusals()
+          .record(Limit.TRANSACTION_PATTERN, "it is too long or too repetitive", call.caller());
+    }
     ListingFilter filter = new ListingFilter(call.request().data(), System.currentTimeMillis());
     call.whenComplete(
         transactions.list(call.caller()),
