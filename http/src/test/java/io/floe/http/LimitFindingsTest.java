@@ -188,6 +188,7 @@ final class LimitFindingsTest {
   }
 
   @Test
+  @Tag("full")
   void namesTheLimitOfAPatternOfTransactionalIds() {
     try (Admin admin = Admin.create(client())) {
       var options = new ListTransactionsOptions().filterOnTransactionalIdPattern("x".repeat(1_001));
@@ -198,6 +199,7 @@ final class LimitFindingsTest {
   }
 
   @Test
+  @Tag("full")
   void tellsTheLimitsOfATopicFromThatOfTheListener() {
     try (var plain = producer("batch.size", 0);
         var gzip = producer("compression.type", "gzip")) {
@@ -214,6 +216,7 @@ final class LimitFindingsTest {
   }
 
   @Test
+  @Tag("full")
   void namesTheLimitsOfNewTopics() {
     try (Admin admin = Admin.create(client())) {
       List<NewTopic> topics =
@@ -256,6 +259,7 @@ final class LimitFindingsTest {
   }
 
   @Test
+  @Tag("full")
   void namesTheLimitsThatCloseAKafkaConnection() throws IOException {
     HostPort kafka = cluster.server(2).listeners().kafka();
     send(kafka, ByteBuffer.allocate(4).putInt(40 << 20));
@@ -302,6 +306,7 @@ final class LimitFindingsTest {
   }
 
   @Test
+  @Tag("full")
   void namesAQuotaThatRefuses() {
     String quota = "{\"clientId\": \"eager\", \"limits\": {\"controller_mutation_rate\": 0.001}}";
     cluster.client(1).send("PATCH", "/v1/quotas", quota).json(200);
