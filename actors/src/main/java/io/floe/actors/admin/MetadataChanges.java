@@ -26,6 +26,7 @@ import io.floe.model.metadata.TopicConfigNames;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -150,21 +151,26 @@ final class MetadataChanges {
   CompletionStage<AdminResult> alterBrokerSettings(
       @Nullable NodeId target, List<ConfigUpdate> updates, boolean validateOnly) {
     FeatureLevel level = node.metadata().get().featureLevel();
-    // Checked here too, because the codec cannot write a name or a value of any length.
+    // Checked and normalized here too, because the codec cannot write text of any length.
+    List<MetadataCommand.ConfigChange> changes = new ArrayList<>();
     for (ConfigUpdate update : updates) {
       String name = update.name();
+      String value = update.value();
       String problem = BrokerSettingRules.nameProblem(name, target != null);
       if (problem == null) {
         problem = level.problem(FeatureLevel.CLUSTER_SETTINGS, "changing " + name);
       }
-      if (problem == null && update.value() != null) {
-        problem = BrokerSettingRules.valueProblem(level, name, update.value());
+      if (problem == null && value != null) {
+        problem = BrokerSettingRules.valueProblem(level, name, value);
       }
       if (problem != null) {
         return refused(Reason.INVALID_CONFIG, problem + BrokerSettingRules.suggestion(name));
       }
+      changes.add(
+          new MetadataCommand.ConfigChange(
+              name, value == null ? null : BrokerSettingRules.normalized(level, name, value)));
     }
-    return run(new MetadataCommand.AlterBrokerSettings(target, changes(updates)), validateOnly);
+    return run(new MetadataCommand.AlterBrokerSettings(target, changes), validateOnly);
   }
 
   CompletionStage<AdminResult> setDraining(

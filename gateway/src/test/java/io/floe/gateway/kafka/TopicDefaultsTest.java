@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.consensus.metadata.core.MetadataCommand.DeclareTopicDefaults;
 import io.floe.gateway.GatewayFixture;
+import io.floe.model.metadata.FeatureLevel;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -225,6 +226,19 @@ final class TopicDefaultsTest {
     assertThatThrownBy(() -> set(name, "1"))
         .hasCauseInstanceOf(InvalidRequestException.class)
         .hasMessageContaining(message);
+  }
+
+  @Test
+  void belowItsFeatureLevelADefaultIsRefusedAndDeletingOneSucceeds() throws Exception {
+    try (GatewayFixture older = GatewayFixture.startAt(FeatureLevel.COMPACTION);
+        Admin client = Admin.create(older.client())) {
+      var entry = new ConfigEntry("log.retention.ms", "-1");
+      var delete = List.of(new AlterConfigOp(entry, OpType.DELETE));
+      client.incrementalAlterConfigs(Map.of(CLUSTER, delete)).all().get();
+      var set = List.of(new AlterConfigOp(entry, OpType.SET));
+      assertThatThrownBy(() -> client.incrementalAlterConfigs(Map.of(CLUSTER, set)).all().get())
+          .hasMessageContaining("changing log.retention.ms needs feature level 6");
+    }
   }
 
   @Test

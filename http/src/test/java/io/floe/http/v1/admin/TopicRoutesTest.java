@@ -115,7 +115,11 @@ class TopicRoutesTest {
     api.send(400, "PATCH", url, "{'configs': {'retention.ms': '" + "9".repeat(70_000) + "'}}");
 
     // Other tests share the cluster, and this setting does not disturb them.
-    api.send(200, "PATCH", url, "{'configs': {'compression.gzip.level': '2'}}");
+    api.send(
+        200,
+        "PATCH",
+        url,
+        "{'configs': {'compression.gzip.level': '2" + " ".repeat(70_000) + "'}}");
     JsonNode onAnotherNode = cluster.client(3).get("/v1/topics/routes-own/config").json(200);
     JsonNode level = setting(onAnotherNode, "compression.gzip.level");
     assertThat(List.of("value", "defaultValue", "source", "set"))

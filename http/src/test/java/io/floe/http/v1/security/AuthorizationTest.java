@@ -101,6 +101,20 @@ final class AuthorizationTest {
   }
 
   @Test
+  void thePreviewOfTopicDefaultsOnlyCountsHiddenTopics() {
+    cluster.createTopic("previewed");
+    cluster.createTopic("unpreviewed");
+    Client user =
+        cluster.user("previewer", "alter_configs cluster", "describe_configs topic previewed");
+    var preview =
+        user.send("PATCH", "/v1/topic-defaults?dryRun", "{\"configs\": {\"retention.ms\": \"1\"}}")
+            .json(200);
+    assertThat(preview.get("affectedTopics").findValuesAsText("topic"))
+        .containsExactly("previewed");
+    assertThat(preview.get("hiddenTopics").asInt()).isPositive();
+  }
+
+  @Test
   void listsTotalsAndErrorsRevealNoHiddenName() {
     cluster.createTopic("seen");
     cluster.createTopic("hidden-topic");
