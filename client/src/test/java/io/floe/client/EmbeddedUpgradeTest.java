@@ -95,6 +95,10 @@ class EmbeddedUpgradeTest {
       var expire = List.of(new ConfigUpdate("cleanup.policy", "delete"));
       var change = new TopicChange(reserved, TopicChange.ANY_VERSION, expire, null);
       assertThat(refusal(admin.alterTopic(Caller.NODE, change, false))).contains("internal");
+      var throttle = List.of(new ConfigUpdate("leader.replication.throttled.replicas", "0:1"));
+      var move = new TopicChange(reserved, TopicChange.ANY_VERSION, throttle, null);
+      assertThat(admin.alterTopic(Caller.NODE, move, false).toCompletableFuture().join())
+          .isEqualTo(AdminResult.DONE);
     }
   }
 

@@ -38,6 +38,7 @@ final class ClusterContents {
   private static final Set<ConfigEntry.ConfigSource> EXPLICIT =
       Set.of(
           ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG,
+          ConfigEntry.ConfigSource.DYNAMIC_BROKER_CONFIG,
           ConfigEntry.ConfigSource.DYNAMIC_GROUP_CONFIG);
 
   private ClusterContents() {}
@@ -50,6 +51,7 @@ final class ClusterContents {
     kafka.configs(KafkaClients.CLUSTER).entries().stream()
         .filter(entry -> !entry.name().equals("floe.draining.nodes"))
         .forEach(entry -> lines.add(configLine(KafkaClients.CLUSTER, entry.name(), entry.value())));
+    lines.addAll(configs(kafka, KafkaClients.broker(1)));
     List<TopicPartition> partitions = new ArrayList<>();
     for (String name : Await.result(kafka.admin().listTopics().names())) {
       TopicDescription topic = kafka.describe(name);

@@ -98,7 +98,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
       useLevelThree(kafka, 1);
       useLevelFour(kafka, "first.ledger");
       useLevelFive(kafka, "first.table");
-      useLevelSix(kafka, "log.roll.ms", "1209600000");
+      useLevelSix(kafka, "log.roll.ms", "1209600000", "leader");
       create(kafka, "orders", 3, Map.of("segment.bytes", "4096", "max.message.bytes", "200000"));
       create(kafka, "trimmed", 2, Map.of("floe.segment.records", "10"));
       create(kafka, "payments", 1, Map.of("floe.segment.records", "3"));
@@ -134,7 +134,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
       useLevelThree(kafka, 2);
       useLevelFour(kafka, "second.ledger");
       useLevelFive(kafka, "second.table");
-      useLevelSix(kafka, "message.max.bytes", "2000000");
+      useLevelSix(kafka, "message.max.bytes", "2000000", "follower");
       deleteTopic(kafka, "deleted");
       deleteTopic(kafka, "recreated");
       create(kafka, "recreated", 1, Map.of());
@@ -208,9 +208,11 @@ final class ClusterFixtureWriter implements AutoCloseable {
     }
   }
 
-  private void useLevelSix(KafkaClients kafka, String topicDefault, String value) throws Exception {
+  private void useLevelSix(KafkaClients kafka, String topicDefault, String value, String throttle)
+      throws Exception {
     if (level >= 6) {
       set(kafka, KafkaClients.CLUSTER, topicDefault, value);
+      set(kafka, KafkaClients.broker(1), throttle + ".replication.throttled.rate", "123456789");
     }
   }
 

@@ -22,6 +22,7 @@ import io.floe.model.metadata.BrokerSettingRules;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.ReplicationThrottle;
 import io.floe.model.metadata.TopicConfigNames;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicNames;
@@ -103,11 +104,18 @@ final class MetadataChanges {
 
   CompletionStage<AdminResult> alterTopic(TopicChange change, boolean validateOnly) {
     String minInsync = TopicConfigs.MIN_INSYNC_REPLICAS.name();
+    Set<String> changeable =
+        Set.of(
+            minInsync,
+            ReplicationThrottle.LEADER.replicas().name(),
+            ReplicationThrottle.FOLLOWER.replicas().name());
     if (change.topic().equals(TopicId.TRANSACTION_STATE)
-        && change.configs().stream().anyMatch(update -> !update.name().equals(minInsync))) {
+        && change.configs().stream().anyMatch(update -> !changeable.contains(update.name()))) {
       return refused(
           Reason.INVALID_CONFIG,
-          "the topic is internal: only its replication factor and " + minInsync + " can change");
+          "the topic is internal: only its replication factor, its throttled replicas and "
+              + minInsync
+              + " can change");
     }
     var alter =
         new MetadataCommand.AlterTopicConfigs(

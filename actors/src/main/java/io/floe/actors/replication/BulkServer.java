@@ -1,10 +1,12 @@
 package io.floe.actors.replication;
 
+import io.floe.consensus.replication.core.repair.SourcePacer;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.ReplicationMessage.FetchRefused;
 import io.floe.model.LogSlice;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.MetadataState;
 import io.floe.storage.ReplicaStatus;
 import io.floe.storage.SegmentReads;
 import io.floe.storage.SegmentStore;
@@ -19,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// Gives other nodes ranges of this node's copies: to complete theirs, or to read for a client
 /// where they hold no copy.
@@ -49,6 +52,11 @@ final class BulkServer {
   private final ReadableEnds readable;
   private final Executor mayBlock;
   private final Consumer<SegmentId> onDamaged;
+  private final Supplier<MetadataState> metadata;
+
+  /// Guarded by itself.
+  private final SourcePacer pacer;
+
   private final Line reads = new Line(READS_MAX);
   private final Line tables = new Line(TABLES_MAX);
 
@@ -70,7 +78,11 @@ final class BulkServer {
       DataPlane plane,
       ReadableEnds readable,
       Executor mayBlock,
-      Consumer<SegmentId> onDamaged) {
+      Consumer<SegmentId> onDamaged,
+      NodeId self,
+      Supplier<MetadataState> metadata) {
+    this.metadata = metadata;
+    this.pacer = new SourcePacer(self, System.nanoTime());
     this.onDamaged = onDamaged;
     this.store = store;
     this.plane = plane;
@@ -120,12 +132,20 @@ final class BulkServer {
       refuse(from, fetch, FetchRefused.Reason.BEYOND_END, 0);
       return;
     }
-    int maxBytes = Math.min(fetch.maxBytes(), plane.messageBytesMax(from) - HEADER_ROOM);
+    int allowedBytes = allowedBytes(fetch);
+    if (allowedBytes == 0) {
+      refuse(from, fetch, FetchRefused.Reason.BUSY, 0);
+      return;
+    }
+    int maxBytes =
+        Math.min(
+            Math.min(fetch.maxBytes(), allowedBytes), plane.messageBytesMax(from) - HEADER_ROOM);
     try (LogSlice slice = store.reads().read(fetch.segment(), fetch.fromOffset(), end, maxBytes)) {
       if (slice.nextOffset() <= fetch.fromOffset()) {
         refuse(from, fetch, FetchRefused.Reason.NO_COPY, 0);
         return;
       }
+      charge(fetch, slice.sizeBytes());
       offer(
           from,
           new ReplicationMessage.Fetched(
@@ -148,6 +168,24 @@ final class BulkServer {
           isDamaged ? e.readableFrom().orElse(0) : 0);
     } catch (IOException e) {
       refuse(from, fetch, FetchRefused.Reason.NO_COPY, 0);
+    }
+  }
+
+  /// Fetches for clients are not throttled.
+  private int allowedBytes(ReplicationMessage.Fetch fetch) {
+    if (!fetch.isRecovery()) {
+      return Integer.MAX_VALUE;
+    }
+    synchronized (pacer) {
+      return pacer.allowedBytes(metadata.get(), fetch.segment(), System.nanoTime());
+    }
+  }
+
+  private void charge(ReplicationMessage.Fetch fetch, long sizeBytes) {
+    if (fetch.isRecovery()) {
+      synchronized (pacer) {
+        pacer.sent(metadata.get(), fetch.segment(), sizeBytes, System.nanoTime());
+      }
     }
   }
 

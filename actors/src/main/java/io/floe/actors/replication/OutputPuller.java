@@ -6,13 +6,14 @@ import io.floe.consensus.compaction.CopyReport;
 import io.floe.consensus.compaction.CopyRequest;
 import io.floe.consensus.compaction.RewriteTarget;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.replication.core.repair.RateMeter;
+import io.floe.consensus.replication.core.repair.CopyPacer;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.ReplicationThrottle;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import java.time.Duration;
@@ -46,7 +47,7 @@ public final class OutputPuller extends AbstractMatchingBehavior<OutputPuller.Co
   private final Replication.Parts parts;
   private final Set<SegmentId> copying;
   private final CompactionCalls calls;
-  private final RateMeter rate;
+  private final CopyPacer pacer;
   private final RewriteTarget core;
   private final Map<SegmentId, Pull> pulls = new HashMap<>();
 
@@ -64,7 +65,7 @@ public final class OutputPuller extends AbstractMatchingBehavior<OutputPuller.Co
     this.parts = parts;
     this.copying = copying;
     calls = new CompactionCalls(parts.plane().calls());
-    rate = new RateMeter(parts.repairBytesPerSecond(), System.nanoTime());
+    pacer = new CopyPacer(parts.repairBytesPerSecond(), System.nanoTime());
     core = new RewriteTarget(parts.self(), state, new Store());
   }
 
@@ -181,8 +182,13 @@ public final class OutputPuller extends AbstractMatchingBehavior<OutputPuller.Co
     }
 
     @Override
-    public RateMeter rate() {
-      return rate;
+    public CopyPacer pacer() {
+      return pacer;
+    }
+
+    @Override
+    public long throttle() {
+      return ReplicationThrottle.UNLIMITED;
     }
 
     @Override

@@ -4,7 +4,7 @@ import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.replication.core.ProducerState;
-import io.floe.consensus.replication.core.repair.RateMeter;
+import io.floe.consensus.replication.core.repair.CopyPacer;
 import io.floe.consensus.replication.core.repair.RepairCore;
 import io.floe.consensus.replication.core.repair.RepairEffects;
 import io.floe.consensus.replication.core.repair.RepairEvent;
@@ -39,6 +39,9 @@ import org.slf4j.LoggerFactory;
 final class RepairTask implements RepairEffects {
   private static final Logger LOG = LoggerFactory.getLogger(RepairTask.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /// After a refusal by a source that is over its leader throttle.
+  private static final Duration BUSY_PAUSE = Duration.ofMillis(40);
 
   /// A longer pause is taken in parts, because the rate may change or the task end meanwhile.
   private static final long PAUSE_NANOS_MAX = 1_000_000_000L;
@@ -76,10 +79,10 @@ final class RepairTask implements RepairEffects {
   private record FetchDue(NodeId source, long requestId, long from, long to) implements Signal {}
 
   private record Arrived(
-      long requestId, ReplicationMessage.@Nullable OfSegment message, @Nullable Received bytes)
+      FetchDue fetch, ReplicationMessage.@Nullable OfSegment message, @Nullable Received bytes)
       implements Signal {}
 
-  private record PauseOver(FetchDue fetch, long ticket) implements Signal {}
+  private record PauseOver(FetchDue fetch, CopyPacer.Turn turn) implements Signal {}
 
   private record WriteFailed(Throwable failure) implements Signal {}
 
@@ -106,8 +109,11 @@ final class RepairTask implements RepairEffects {
     /// The state of the segment now; null when no chain lists it.
     @Nullable SegmentState state();
 
-    /// The rate that this task shares with the host's other tasks, past and future.
-    RateMeter rate();
+    /// Shared with the host's other tasks, past and future.
+    CopyPacer pacer();
+
+    /// The follower throttle that applies to this task now.
+    long throttle();
 
     /// Batches of this size have arrived.
     void received(int sizeBytes);
@@ -150,6 +156,14 @@ final class RepairTask implements RepairEffects {
     step(new RepairEvent.Begin(sources));
   }
 
+  SegmentDescription segment() {
+    return segment;
+  }
+
+  List<NodeId> sources() {
+    return sources;
+  }
+
   /// The metadata changed.
   void stateChanged() {
     SegmentState now = host.state();
@@ -168,9 +182,9 @@ final class RepairTask implements RepairEffects {
     switch (signal) {
       case Step step -> step(step.event());
       case ProducerStateFetched fetched -> hasTable(fetched.bytes());
-      case FetchDue due -> fetchInTurn(due, host.rate().ticket());
-      case Arrived arrived -> arrived(arrived.requestId(), arrived.message(), arrived.bytes());
-      case PauseOver over -> fetchInTurn(over.fetch(), over.ticket());
+      case FetchDue due -> fetchInTurn(due, host.pacer().nextTurn());
+      case Arrived arrived -> arrived(arrived.fetch(), arrived.message(), arrived.bytes());
+      case PauseOver over -> fetchInTurn(over.fetch(), over.turn());
       case WriteFailed failed -> failedWrite(failed.failure());
       case Installed installed -> onInstalled(installed.failure());
       case Answered answered -> onAnswered(answered.outcome());
@@ -268,17 +282,16 @@ final class RepairTask implements RepairEffects {
     end(false);
   }
 
-  private void fetchInTurn(FetchDue due, long ticket) {
+  private void fetchInTurn(FetchDue due, CopyPacer.Turn turn) {
     if (core.state() != RepairState.COPYING) {
       return;
     }
-    long pauseNanos = host.rate().pauseNanos(ticket, System.nanoTime());
+    long pauseNanos = host.pacer().pauseNanos(turn, host.throttle(), System.nanoTime());
     if (pauseNanos > 0) {
-      host.after(
-          Duration.ofNanos(Math.min(pauseNanos, PAUSE_NANOS_MAX)), new PauseOver(due, ticket));
+      host.after(Duration.ofNanos(Math.min(pauseNanos, PAUSE_NANOS_MAX)), new PauseOver(due, turn));
       return;
     }
-    int maxBytes = host.rate().readBytes();
+    int maxBytes = host.pacer().fetchBytes(host.throttle());
     parts
         .plane()
         .fetch(
@@ -287,11 +300,17 @@ final class RepairTask implements RepairEffects {
                 new ReplicationMessage.Fetch(
                     id, segment.id(), due.from(), due.to(), maxBytes, true),
             TIMEOUT,
-            (message, bytes) -> host.later(new Arrived(due.requestId(), message, bytes)));
+            (message, bytes) -> host.later(new Arrived(due, message, bytes)));
   }
 
   private void arrived(
-      long requestId, ReplicationMessage.@Nullable OfSegment message, @Nullable Received received) {
+      FetchDue due, ReplicationMessage.@Nullable OfSegment message, @Nullable Received received) {
+    if (message instanceof ReplicationMessage.FetchRefused refused
+        && refused.reason() == ReplicationMessage.FetchRefused.Reason.BUSY) {
+      host.after(BUSY_PAUSE, due);
+      return;
+    }
+    long requestId = due.requestId();
     if (!(message instanceof ReplicationMessage.Fetched fetched) || received == null) {
       step(new RepairEvent.FetchFailed(requestId));
       return;
@@ -302,7 +321,7 @@ final class RepairTask implements RepairEffects {
           BatchRun.verify(
               bytes, fetched.fromOffset(), segment.epoch(), isRewritten, core.acceptedDigest());
       judged = bytes;
-      host.rate().charge(bytes.remaining(), System.nanoTime());
+      host.pacer().received(bytes.remaining(), host.throttle(), System.nanoTime());
       host.received(bytes.remaining());
       ReplicationMessage.Fetched ofCore =
           new ReplicationMessage.Fetched(

@@ -12,7 +12,7 @@ import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.RepairJob;
 import io.floe.consensus.placement.RepairPlan;
 import io.floe.consensus.placement.RollWanted;
-import io.floe.consensus.replication.core.repair.RateMeter;
+import io.floe.consensus.replication.core.repair.CopyPacer;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -21,6 +21,7 @@ import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.ReplicationThrottle;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
@@ -86,6 +87,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
   private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
 
   /// Copies that come in at once: while one waits for its disk another one does for the metadata.
+  /// As many throttled ones may run besides, since they can take hours and must not delay repairs.
   private static final int COPIES_MAX = 4;
 
   /// A copy that failed is tried again after this.
@@ -138,7 +140,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
   private Set<NodeId> lastGone = Set.of();
   private Set<NodeId> lastDeprioritized = Set.of();
   private long calmSinceNanos = System.nanoTime();
-  private final RateMeter rate;
+  private final CopyPacer pacer;
   private int proposalsUnderWay;
 
   /// Something changed since the last plan that another one may follow from: a plan looks at every
@@ -169,7 +171,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
     this.onInstalled = onInstalled;
     this.hasRoom = hasRoom;
     this.parts = parts;
-    this.rate = new RateMeter(parts.repairBytesPerSecond(), System.nanoTime());
+    this.pacer = new CopyPacer(parts.repairBytesPerSecond(), System.nanoTime());
     this.state = state;
     this.livenessView = livenessView;
     this.rolls = rolls;
@@ -407,9 +409,26 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
 
   private void beginCopies(LivenessView now) {
     completeOwn(now);
-    while (tasks.size() < COPIES_MAX && !due.isEmpty() && hadRoom) {
-      copy(due.remove());
+    Iterator<RepairJob> jobs = due.iterator();
+    while (jobs.hasNext() && hadRoom && hasSlot(false)) {
+      RepairJob job = jobs.next();
+      List<NodeId> sources = job.sources().stream().map(ReplicaId::node).toList();
+      if (hasSlot(isThrottled(job.partition(), sources))) {
+        jobs.remove();
+        copy(job, sources);
+      }
     }
+  }
+
+  private boolean hasSlot(boolean isThrottled) {
+    return tasks.values().stream()
+            .filter(task -> isThrottled(task.segment().partition(), task.sources()) == isThrottled)
+            .count()
+        < COPIES_MAX;
+  }
+
+  private boolean isThrottled(PartitionId partition, List<NodeId> sources) {
+    return ReplicationThrottle.limits(state, partition, sources, parts.self().node());
   }
 
   /// Looks for all at once: there may be as many as the store has copies.
@@ -431,7 +450,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
 
   private void completeOwn(LivenessView now) {
     Iterator<Map.Entry<SegmentId, PartitionId>> all = wanted.entrySet().iterator();
-    while (all.hasNext() && tasks.size() < COPIES_MAX) {
+    while (all.hasNext() && hasSlot(false)) {
       Map.Entry<SegmentId, PartitionId> each = all.next();
       SegmentId id = each.getKey();
       if (tasks.containsKey(id) || deferredUntil.containsKey(id)) {
@@ -451,13 +470,13 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
           sources.add(replica.node());
         }
       }
-      if (!sources.isEmpty()) {
+      if (!sources.isEmpty() && hasSlot(isThrottled(place.partition(), sources))) {
         begin(place, sealed, null, sources);
       }
     }
   }
 
-  private void copy(RepairJob job) {
+  private void copy(RepairJob job, List<NodeId> sources) {
     Place place = find(job.partition(), job.segment());
     // The plan may be older than the end of this segment's last copy, here or elsewhere.
     if (place != null
@@ -465,7 +484,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
         && !deferredUntil.containsKey(job.segment())
         && place.record().state() instanceof SegmentState.Sealed sealed
         && sealed.replicas().equals(job.expected())) {
-      begin(place, sealed, job.remove(), job.sources().stream().map(ReplicaId::node).toList());
+      begin(place, sealed, job.remove(), sources);
     }
   }
 
@@ -576,8 +595,13 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
     }
 
     @Override
-    public RateMeter rate() {
-      return rate;
+    public CopyPacer pacer() {
+      return pacer;
+    }
+
+    @Override
+    public long throttle() {
+      return ReplicationThrottle.FOLLOWER.bytesPerSecond(state, parts.self().node(), partition);
     }
 
     @Override

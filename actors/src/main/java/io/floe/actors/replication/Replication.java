@@ -171,7 +171,8 @@ public final class Replication {
     spawner.spawn(
         DiskWatch.create(parts.store(), plane, parts.mayBlock(), hasRoomForCopies), "disk");
     BulkServer bulk =
-        new BulkServer(parts.store(), plane, readable, parts.mayBlock(), this::damageMet);
+        new BulkServer(
+            parts.store(), plane, readable, parts.mayBlock(), this::damageMet, self, metadata::get);
     plane.owner(new Owner(host, seals, bulk));
     meet(state);
     reportDamagedReplicas(parts.store(), state);

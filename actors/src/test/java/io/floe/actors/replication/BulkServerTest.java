@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.MetadataState;
 import io.floe.storage.SegmentStore;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
@@ -23,7 +24,15 @@ class BulkServerTest {
   @SuppressWarnings("NullAway") // Nothing is read or answered while all wait for a thread.
   void producerTableIsGivenWhileAllReadsAreTaken() {
     List<Runnable> begun = new ArrayList<>();
-    BulkServer server = new BulkServer(null, null, new ReadableEnds(), begun::add, segment -> {});
+    BulkServer server =
+        new BulkServer(
+            null,
+            null,
+            new ReadableEnds(),
+            begun::add,
+            segment -> {},
+            PEER,
+            () -> MetadataState.EMPTY);
     for (int i = 0; i < 8; i++) {
       server.serve(PEER, new ReplicationMessage.Fetch(i, SEGMENT, 0, 100, 1_000, true));
     }
@@ -40,7 +49,13 @@ class BulkServerTest {
     List<SegmentId> asked = new ArrayList<>();
     BulkServer server =
         new BulkServer(
-            storeThatNotes(asked), null, new ReadableEnds(), threads::add, segment -> {});
+            storeThatNotes(asked),
+            null,
+            new ReadableEnds(),
+            threads::add,
+            segment -> {},
+            PEER,
+            () -> MetadataState.EMPTY);
     for (int i = 0; i < 1_000; i++) {
       server.serve(PEER, new ReplicationMessage.FetchTable(i, new SegmentId(i + 1)));
     }

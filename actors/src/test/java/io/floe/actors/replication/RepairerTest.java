@@ -5,6 +5,7 @@ import static io.floe.actors.replication.ReplicationRig.SELF;
 import static io.floe.actors.replication.ReplicationRig.after;
 import static io.floe.actors.replication.ReplicationRig.fake;
 import static io.floe.actors.replication.ReplicationRig.sealedOn;
+import static io.floe.model.metadata.ReplicationThrottle.FOLLOWER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.TestKits;
@@ -13,10 +14,12 @@ import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.message.ReplicationMessage.Fetch;
+import io.floe.consensus.replication.message.ReplicationMessage.FetchRefused;
 import io.floe.consensus.replication.message.ReplicationMessage.Fetched;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.SegmentRecord;
@@ -221,6 +224,39 @@ class RepairerTest {
       next().aborted().complete(null);
       nextFetch(source);
       assertThat(System.nanoTime() - beganNanos).isGreaterThan(400_000_000L);
+    }
+  }
+
+  @Test
+  void throttledRepairsFetchLittleLeaveRoomForOthersAndOutwaitABusySource() throws Exception {
+    TopicId topic = new TopicId(UUID.randomUUID());
+    MetadataState state =
+        after(sealedOn(OTHER, topic, SEGMENTS + 1, 2), new MetadataCommand.RegisterNode(SELF));
+    state =
+        after(state, MetadataCommand.RaiseFeatureLevel.supportedByAll(state, FeatureLevel.HIGHEST));
+    var rate = new MetadataCommand.ConfigChange(FOLLOWER.rate().name(), "8000");
+    state = after(state, new MetadataCommand.AlterBrokerSettings(SELF.id(), List.of(rate)));
+    var allButTheLast =
+        new MetadataCommand.ConfigChange(FOLLOWER.replicas().name(), "0:1,1:1,2:1,3:1,4:1");
+    long version = Objects.requireNonNull(state.topic(topic)).version();
+    mayBegin.complete(true);
+    repairer(
+        after(
+            state,
+            new MetadataCommand.AlterTopicConfigs(topic, version, List.of(allButTheLast), null)));
+    try (ScriptedPeer source = source()) {
+      List<Fetch> fetches = new ArrayList<>();
+      while (fetches.size() < SEGMENTS) {
+        fetches.add(source.next(Fetch.class));
+      }
+      assertThat(fetches)
+          .extracting(Fetch::maxBytes)
+          .containsExactlyInAnyOrder(1_000, 1_000, 1_000, 1_000, BYTES_PER_SECOND / 8);
+
+      Fetch refused = fetches.getFirst();
+      source.send(
+          new FetchRefused(refused.requestId(), refused.segment(), FetchRefused.Reason.BUSY, 0));
+      assertThat(nextFetch(source).segment()).isEqualTo(refused.segment());
     }
   }
 

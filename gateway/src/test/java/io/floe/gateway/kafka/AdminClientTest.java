@@ -318,9 +318,25 @@ final class AdminClientTest {
             op(AlterConfigOp.OpType.DELETE, "follower.replication.throttled.replicas", ""))
         .get();
     alterNode(op(AlterConfigOp.OpType.DELETE, "leader.replication.throttled.rate", "")).get();
+    // A node has one data directory, so this throttle could have no effect.
+    String betweenDisks = "replica.alter.log.dirs.io.max.bytes.per.second";
+    alterNode(op(AlterConfigOp.OpType.DELETE, betweenDisks, "")).get();
     assertFails(
-        InvalidRequestException.class,
-        alterNode(op(AlterConfigOp.OpType.SET, "leader.replication.throttled.rate", "1")));
+        InvalidRequestException.class, alterNode(op(AlterConfigOp.OpType.SET, betweenDisks, "1")));
+  }
+
+  @Test
+  void describesANodesThrottleRateOnlyWhileItIsSet() throws Exception {
+    String rate = "follower.replication.throttled.rate";
+    ConfigResource node = new ConfigResource(ConfigResource.Type.BROKER, "7");
+    assertFails(
+        InvalidConfigurationException.class, alterNode(op(AlterConfigOp.OpType.SET, rate, "-1")));
+    alterNode(op(AlterConfigOp.OpType.SET, rate, "1000")).get();
+    assertThat(admin.describeConfigs(List.of(node)).all().get().get(node).get(rate))
+        .extracting(ConfigEntry::value, ConfigEntry::source)
+        .containsExactly("1000", ConfigEntry.ConfigSource.DYNAMIC_BROKER_CONFIG);
+    alterNode(op(AlterConfigOp.OpType.DELETE, rate, "")).get();
+    assertThat(admin.describeConfigs(List.of(node)).all().get().get(node).get(rate)).isNull();
   }
 
   private KafkaFuture<Void> alterNode(AlterConfigOp operation) {

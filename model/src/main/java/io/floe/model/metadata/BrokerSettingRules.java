@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// feature level.
 public final class BrokerSettingRules {
   /// The settings that each node applies to itself. They can be set for the cluster or for a node.
-  public static final List<TopicConfig> PER_NODE = List.of();
+  public static final List<TopicConfig> PER_NODE =
+      List.of(ReplicationThrottle.FOLLOWER.rate(), ReplicationThrottle.LEADER.rate());
 
   private BrokerSettingRules() {}
 

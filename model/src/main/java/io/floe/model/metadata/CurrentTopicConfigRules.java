@@ -57,8 +57,8 @@ final class CurrentTopicConfigRules extends TopicConfigRules {
   @Override
   @Nullable String valueProblem(TopicConfig config, String value) {
     String parsed = canonical(config, value);
-    if (config.equals(IgnoredTopicConfigs.LEADER_THROTTLED_REPLICAS)
-        || config.equals(IgnoredTopicConfigs.FOLLOWER_THROTTLED_REPLICAS)) {
+    if (config.equals(ReplicationThrottle.LEADER.replicas())
+        || config.equals(ReplicationThrottle.FOLLOWER.replicas())) {
       return replicaListProblem(config, parsed);
     }
     if (config.equals(IgnoredTopicConfigs.MESSAGE_FORMAT_VERSION)) {

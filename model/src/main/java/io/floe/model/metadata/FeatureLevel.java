@@ -42,7 +42,8 @@ public enum FeatureLevel {
       "The metadata log and its snapshots use format version 10.",
       "The cluster stores broker settings and topic defaults. The floe.topic-defaults of the nodes'"
           + " configuration take effect, also on existing topics.",
-      "A damaged replica no longer blocks a partition that has no spare node.");
+      "A damaged replica no longer blocks a partition that has no spare node.",
+      "Replication can be throttled, a quota can limit request time, and a new node can have id 0.");
 
   /// The highest level that this release supports.
   public static final FeatureLevel HIGHEST = CLUSTER_SETTINGS;

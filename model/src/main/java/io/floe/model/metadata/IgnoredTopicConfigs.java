@@ -1,7 +1,6 @@
 package io.floe.model.metadata;
 
 import static io.floe.model.metadata.TopicConfig.ValueType.INT;
-import static io.floe.model.metadata.TopicConfig.ValueType.LIST;
 import static io.floe.model.metadata.TopicConfig.ValueType.LONG;
 import static io.floe.model.metadata.TopicConfig.ValueType.STRING;
 
@@ -15,14 +14,9 @@ final class IgnoredTopicConfigs {
 
   private static final String SYNCS = "floe.durability controls syncs.";
   private static final String INDEX = "the index of a segment needs no tuning.";
-  private static final String THROTTLES = "replication is not throttled by topic.";
   private static final String TIERED = "it applies only to tiered storage.";
   private static final String FORMAT = "batches are always stored and served in format v2.";
 
-  static final TopicConfig FOLLOWER_THROTTLED_REPLICAS =
-      text("follower.replication.throttled.replicas", LIST, "", THROTTLES);
-  static final TopicConfig LEADER_THROTTLED_REPLICAS =
-      text("leader.replication.throttled.replicas", LIST, "", THROTTLES);
   static final TopicConfig MESSAGE_DOWNCONVERSION_ENABLE =
       TopicConfig.flag("message.downconversion.enable", true, NO_EFFECT + FORMAT);
   static final TopicConfig MESSAGE_FORMAT_VERSION =
@@ -34,9 +28,7 @@ final class IgnoredTopicConfigs {
               "file.delete.delay.ms", LONG, 60_000, 0, "the node decides when to remove files."),
           atLeast("flush.messages", LONG, Long.MAX_VALUE, 1, SYNCS),
           atLeast("flush.ms", LONG, Long.MAX_VALUE, 0, SYNCS),
-          FOLLOWER_THROTTLED_REPLICAS,
           atLeast("index.interval.bytes", INT, 4_096, 0, INDEX),
-          LEADER_THROTTLED_REPLICAS,
           atLeast("local.retention.bytes", LONG, -2, -2, TIERED),
           atLeast("local.retention.ms", LONG, -2, -2, TIERED),
           MESSAGE_DOWNCONVERSION_ENABLE,

@@ -246,6 +246,8 @@ public final class TopicConfigs {
           FLOE_DURABILITY,
           FLOE_SEGMENT_RECORDS,
           FLOE_WRITER_ROTATION,
+          ReplicationThrottle.FOLLOWER.replicas(),
+          ReplicationThrottle.LEADER.replicas(),
           MAX_COMPACTION_LAG_MS,
           MAX_DECOMPRESSED_MESSAGE_BYTES,
           MAX_MESSAGE_BYTES,

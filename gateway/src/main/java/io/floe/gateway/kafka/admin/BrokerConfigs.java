@@ -184,6 +184,8 @@ public final class BrokerConfigs {
     }
     return BrokerSettingRules.PER_NODE.stream()
         .map(each -> dynamic(each, state.brokerSettings().layers(log.nodeId(), each)))
+        // Cruise Control waits for a throttle that it has deleted to disappear.
+        .filter(described -> described.layers().size() > 1)
         .toList();
   }
 

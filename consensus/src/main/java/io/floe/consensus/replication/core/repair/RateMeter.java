@@ -10,8 +10,7 @@ package io.floe.consensus.replication.core.repair;
 ///
 /// Units: nanoseconds of a clock that does not go back. Thread-safety: none.
 public final class RateMeter {
-  /// The largest read.
-  public static final int READ_BYTES_MAX = 1 << 20;
+  private static final int READ_BYTES_MAX = 1 << 20;
 
   /// Reads are this small a part of a second's bytes, so that a low rate has no long bursts.
   private static final int READS_PER_SECOND = 8;
@@ -47,6 +46,10 @@ public final class RateMeter {
 
   /// How many bytes one read should ask for.
   public int readBytes() {
+    return readBytes(bytesPerSecond);
+  }
+
+  static int readBytes(long bytesPerSecond) {
     return Math.clamp(bytesPerSecond / READS_PER_SECOND, 1, READ_BYTES_MAX);
   }
 
