@@ -120,6 +120,9 @@ public enum ClusterFault {
         .filter(
             fault ->
                 special == ClusterSimulation.Special.ASSIGNMENTS || fault != PARTITION_REASSIGNED)
+        // It needs two crashes or a wipe and a crash, which are rare in these mild runs.
+        .filter(
+            fault -> special != ClusterSimulation.Special.HARD_SEALS || fault != SEAL_COUNTED_SHORT)
         .toArray(ClusterFault[]::new);
   }
 
