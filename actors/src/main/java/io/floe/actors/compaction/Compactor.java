@@ -16,6 +16,7 @@ import io.floe.consensus.compaction.RewriteEvent;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.LivenessView;
+import io.floe.consensus.replication.core.repair.RateMeter;
 import io.floe.model.ClockSteps;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -109,6 +110,10 @@ public final class Compactor extends AbstractMatchingBehavior<Compactor.Command>
   private final ExecutorService passThread = thread("floe-compaction");
   private final Set<Routine> checking = new HashSet<>();
   private final Set<PartitionId> cancelling = new HashSet<>();
+
+  /// Confined to the pass thread. It outlives a pass, so that small partitions are limited too.
+  private final RateMeter rate;
+
   private @Nullable PassRun running;
 
   private Compactor(
@@ -120,6 +125,7 @@ public final class Compactor extends AbstractMatchingBehavior<Compactor.Command>
     context.setLoggerName(Compactor.class);
     this.timers = timers;
     this.parts = parts;
+    rate = new RateMeter(parts.settings().bytesPerSecond(), System.nanoTime());
     this.monitor = monitor;
     checks = new CompactionChecks(parts);
     schedule = new CompactionSchedule(parts.self(), host);
@@ -297,7 +303,7 @@ public final class Compactor extends AbstractMatchingBehavior<Compactor.Command>
     }
     CompactionSchedule.Turn turn = schedule.next(context.nowNanos());
     if (turn != null) {
-      running = new PassRun(parts, turn, passThread, host);
+      running = new PassRun(parts, turn, passThread, rate, host);
       running.step(new PassEvent.Start(), context);
     }
   }

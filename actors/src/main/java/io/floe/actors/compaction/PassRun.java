@@ -73,14 +73,20 @@ final class PassRun implements PassEffects {
   private long activity;
   private long activeNanos = beganNanos;
 
-  PassRun(CompactionParts parts, CompactionSchedule.Turn turn, Executor thread, Host host) {
+  /// A pass that runs on `thread`, where it shares `rate` with earlier and later passes.
+  PassRun(
+      CompactionParts parts,
+      CompactionSchedule.Turn turn,
+      Executor thread,
+      RateMeter rate,
+      Host host) {
     this.parts = parts;
     this.partition = turn.partition();
     this.thread = thread;
     this.host = host;
     core = new CompactionPass(partition, parts.self(), turn.isForced(), CompactionRules.SAFE, this);
     work = new PassWork(parts, partition);
-    rate = new RateMeter(parts.settings().bytesPerSecond(), beganNanos);
+    this.rate = rate;
   }
 
   PartitionId partition() {

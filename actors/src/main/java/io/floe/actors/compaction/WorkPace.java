@@ -54,12 +54,12 @@ final class WorkPace {
     stopIfCancelled();
   }
 
-  /// Notes bytes that were read or written, and waits until the rate allows more.
+  /// Notes bytes that were read or written, and waits until earlier ones are paid for.
   void transferred(int sizeBytes) {
     worked();
     long now = System.nanoTime();
-    rate.charge(sizeBytes, now);
     long until = now + rate.pauseNanos(rate.ticket(), now);
+    rate.charge(sizeBytes, now);
     for (long left = until - now; left > 0; left = until - System.nanoTime()) {
       LockSupport.parkNanos(Math.min(left, POLL_MILLIS * 1_000_000));
       worked();

@@ -1,5 +1,6 @@
 package io.floe.actors.compaction;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.consensus.replication.core.repair.RateMeter;
@@ -18,6 +19,16 @@ class WorkPaceTest {
     spareBytes.set(-1);
 
     assertThatThrownBy(() -> pace.stored(8 << 20)).hasMessageContaining("disk-reserve");
+  }
+
+  @Test
+  void aPassWaitsForTheLastBytesOfThePreviousOne() {
+    long beganNanos = System.nanoTime();
+    RateMeter rate = new RateMeter(1_000, beganNanos);
+    new WorkPace(rate, spareBytes::get).transferred(100);
+    new WorkPace(rate, spareBytes::get).transferred(1);
+
+    assertThat(System.nanoTime() - beganNanos).isGreaterThan(90_000_000L);
   }
 
   @Test
