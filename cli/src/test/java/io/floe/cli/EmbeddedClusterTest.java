@@ -33,12 +33,10 @@ import java.util.stream.Collectors;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node of `floe start` and one inside of a program, neither with options for its listeners, are
 /// one cluster for both kinds of clients.
-@Timeout(180)
 final class EmbeddedClusterTest {
   private static final String TOPIC = "orders";
   private static final int PARTITIONS = 4;

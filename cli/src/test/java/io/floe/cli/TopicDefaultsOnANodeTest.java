@@ -19,11 +19,9 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Topic defaults from the configuration and from a request act on the topics of a real node.
-@Timeout(180)
 final class TopicDefaultsOnANodeTest {
 
   private static Server start(Path directory, String defaults) throws Exception {

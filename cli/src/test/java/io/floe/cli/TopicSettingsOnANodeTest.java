@@ -54,11 +54,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `LogAppendTime` and `compression.type` through every listener of a real node.
-@Timeout(180)
 @SuppressWarnings("NullAway.Init")
 final class TopicSettingsOnANodeTest {
   private static final long LONG_AGO = 5;

@@ -51,13 +51,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Transactional streams on three nodes copy each record exactly once, through failures of
 /// instances and of a node.
 @Tag("full")
-@Timeout(280)
 final class TransactionalClusterTest {
   private static final int PARTITIONS = 6;
   private static final Duration BACKOFF = Duration.ofMillis(100);

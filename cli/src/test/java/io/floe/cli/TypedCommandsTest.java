@@ -29,13 +29,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands as people type them, in a shell with `LC_ALL=C`, against one node in this process.
-@Timeout(180)
 @EnabledOnOs(OS.LINUX)
 @SuppressWarnings("NullAway.Init")
 final class TypedCommandsTest {

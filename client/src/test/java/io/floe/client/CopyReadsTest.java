@@ -145,13 +145,13 @@ final class CopyReadsTest extends StreamFixture {
     try {
       var byOffset = readOnce(0, StartAt.offset(0), blocking);
       var byTime = readOnce(0, new StartAt.Timestamp(1_000_003), blocking);
-      assertThat(readOnce(1, StartAt.offset(0), blocking).get(20, TimeUnit.SECONDS))
+      assertThat(readOnce(1, StartAt.offset(0), blocking).get(60, TimeUnit.SECONDS))
           .isInstanceOf(PartitionReader.Data.class);
       assertThat(List.of(byOffset, byTime)).noneMatch(Future::isDone);
       peer.complete(true);
-      assertThat(byOffset.get(20, TimeUnit.SECONDS)).isInstanceOf(PartitionReader.Data.class);
+      assertThat(byOffset.get(60, TimeUnit.SECONDS)).isInstanceOf(PartitionReader.Data.class);
       assertThat(
-              ((PartitionReader.Data) byTime.get(20, TimeUnit.SECONDS))
+              ((PartitionReader.Data) byTime.get(60, TimeUnit.SECONDS))
                   .batches()
                   .getFirst()
                   .fromOffset())

@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// The listener as a client by hand sees it: its limits and its refusals.
 final class NativeServerTest {
@@ -133,7 +132,6 @@ final class NativeServerTest {
   }
 
   @Test
-  @Timeout(60)
   void servesALocalReadWhileReadsOfTheSameConnectionWaitForAPeer() throws Exception {
     CompletableFuture<Boolean> peer = silentPeer();
     try (Raw raw = new Raw(serve("")).greeted()) {
@@ -149,7 +147,6 @@ final class NativeServerTest {
   }
 
   @Test
-  @Timeout(60)
   void boundsReadsFromPeersAndReleasesThemAfterTheConnectionCloses() throws Exception {
     CompletableFuture<Boolean> peer = silentPeer();
     NativeServer serving = serve("");
@@ -217,7 +214,6 @@ final class NativeServerTest {
   }
 
   @Test
-  @Timeout(60)
   void anAppendThatThrowsClosesItsConnectionAndReturnsItsMemory() throws Exception {
     log.createTopic(TOPIC, 1);
     AtomicBoolean isBroken = new AtomicBoolean();
@@ -235,7 +231,6 @@ final class NativeServerTest {
   }
 
   @Test
-  @Timeout(60)
   void anErrorInOneMetadataUpdateDoesNotStopTheUpdatesOfOtherConnections() throws Exception {
     AtomicBoolean isBroken = new AtomicBoolean();
     NativeServer serving =

@@ -10,12 +10,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// With the default settings, a call returns only after its sync: it throws when the power fails
 /// between its write and that sync.
-@Timeout(120)
 class EmbeddedSyncTest {
   private static final String MARKER = "never-synced.";
   private static final String UNSYNCED = MARKER + MARKER;

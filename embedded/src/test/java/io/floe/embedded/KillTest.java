@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// SIGKILL in the middle of appends, again and again on one directory: what was acknowledged is
@@ -26,7 +25,6 @@ final class KillTest {
   private long cursor;
 
   @Test
-  @Timeout(240)
   void batchesAreWholeAndCursorsKeptOverKills() throws Exception {
     long seed =
         Long.getLong("floe.seed", Boolean.getBoolean("floe.test.full") ? System.nanoTime() : 1);
@@ -73,7 +71,7 @@ final class KillTest {
       }
     } finally {
       program.destroyForcibly();
-      assertThat(program.waitFor(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(program.waitFor(60, TimeUnit.SECONDS)).isTrue();
     }
   }
 

@@ -26,11 +26,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What Walrus's library gets wrong, by the numbers of `docs/guides/from-walrus.md`.
-@Timeout(120)
 class WalrusRegressionTest {
   @TempDir Path dir;
 

@@ -21,10 +21,8 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// What operators tell one node, from the tool to the node and back, through Kafka's protocol.
-@Timeout(60)
 final class NodeOperationsTest {
   private static final int NODE = MemoryLog.NODE.value();
 

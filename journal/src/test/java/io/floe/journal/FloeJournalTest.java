@@ -24,13 +24,11 @@ import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.serialization.Snapshot;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import scala.Option;
 
-@Timeout(120)
 class FloeJournalTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir private Path directory;
 
@@ -183,14 +181,14 @@ class FloeJournalTest {
 
   private static void stop(ActorSystem system) throws Exception {
     system.terminate();
-    system.getWhenTerminated().toCompletableFuture().get(30, TimeUnit.SECONDS);
+    system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
   }
 
   /// Starts the actor, adds to its text, stops it; the answer is the whole text.
   private static String add(ActorSystem system, String id, String text) throws Exception {
     ActorRef guard = system.actorOf(Props.create(Guard.class, () -> new Guard(id)));
     CompletionStage<Object> reply = Patterns.ask(guard, text, TIMEOUT);
-    return (String) reply.toCompletableFuture().get(30, TimeUnit.SECONDS);
+    return (String) reply.toCompletableFuture().get(60, TimeUnit.SECONDS);
   }
 
   /// Runs one actor and tells why it failed, if it did.

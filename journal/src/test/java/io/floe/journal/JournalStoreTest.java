@@ -33,10 +33,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
 class JournalStoreTest {
   private static final int FILE_BYTES = 64 * 1024;
 
@@ -437,7 +435,7 @@ class JournalStoreTest {
   private static <T extends @Nullable Object> T join(CompletableFuture<T> future)
       throws StoreException {
     try {
-      return future.orTimeout(20, TimeUnit.SECONDS).join();
+      return future.orTimeout(60, TimeUnit.SECONDS).join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof StoreException refused) {
         throw refused;

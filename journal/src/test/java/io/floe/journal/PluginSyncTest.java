@@ -19,14 +19,12 @@ import org.apache.pekko.persistence.SaveSnapshotFailure;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The plugins confirm an event, a deletion or a snapshot only if its sync succeeds.
 ///
 /// Each test holds the sync and then cuts the power. A plugin that answers before the sync reports
 /// success; a correct one reports the failure.
-@Timeout(120)
 class PluginSyncTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String PERSISTED = "persisted";

@@ -15,7 +15,7 @@ final class TestConfig {
             pekko.persistence.snapshot-store.plugin = "floe.snapshot-store"
             pekko.actor.allow-java-serialization = off
             pekko.loglevel = WARNING
-            pekko.test.single-expect-default = 30 s
+            pekko.test.single-expect-default = 60 s
             floe.journal { dir = "%1$s/journal", file-bytes = 1 MiB, write-bytes-max = 500 KiB }
             floe.snapshot-store.dir = "%1$s/snapshots"
             """

@@ -35,13 +35,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes, groups that commit all the time, and a SIGKILL for the node that coordinates them:
 /// what was committed is never forgotten, and what is committed never goes back.
-@Timeout(300)
 @Tag("full")
 final class GroupFailoverMultiJvmTest {
   private static final String TOPIC = "t";

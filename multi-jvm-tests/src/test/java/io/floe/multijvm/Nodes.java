@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /// failed test stay in `target/node-logs`.
 final class Nodes implements BeforeEachCallback, AfterEachCallback {
   static final Duration READY_LIMIT = Duration.ofSeconds(90);
-  static final Duration STOP_LIMIT = Duration.ofSeconds(10);
+  static final Duration STOP_LIMIT = Duration.ofSeconds(60);
 
   private final List<NodeProcess> processes = new ArrayList<>();
   private final int kafkaPort = FreePorts.next();

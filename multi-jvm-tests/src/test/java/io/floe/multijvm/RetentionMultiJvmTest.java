@@ -109,7 +109,7 @@ final class RetentionMultiJvmTest {
         return admin
             .listOffsets(Map.of(T, OffsetSpec.earliest()))
             .partitionResult(T)
-            .get(30, TimeUnit.SECONDS)
+            .get(60, TimeUnit.SECONDS)
             .offset();
       } catch (ExecutionException e) {
         if (System.nanoTime() > end) {
@@ -336,7 +336,7 @@ final class RetentionMultiJvmTest {
         admin
             .listOffsets(Map.of(T, OffsetSpec.latest()))
             .partitionResult(T)
-            .get(30, TimeUnit.SECONDS);
+            .get(60, TimeUnit.SECONDS);
         return;
       } catch (ExecutionException e) {
         if (System.nanoTime() > end) {

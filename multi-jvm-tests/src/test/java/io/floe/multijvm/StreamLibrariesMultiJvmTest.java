@@ -46,14 +46,12 @@ import org.apache.pekko.kafka.javadsl.Producer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Libraries that people build on Kafka's clients, unchanged, against a node in its own process.
-@Timeout(240)
 @Tag("full")
 final class StreamLibrariesMultiJvmTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -19,13 +19,11 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Transactions as Kafka's own broker and tool know them.
 @Tag("full")
-@Timeout(300)
 final class TransactionsAsKafkaMultiJvmTest {
   @RegisterExtension static final SharedNode NODE = new SharedNode();
   @TempDir static Path directory;

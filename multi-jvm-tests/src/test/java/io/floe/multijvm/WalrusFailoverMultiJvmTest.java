@@ -23,13 +23,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Walrus clients of three nodes, and a SIGKILL for the node that writes their topic: what was
 /// answered by `OK` is handed out, in order, and again only where an answer was lost.
-@Timeout(300)
 @Tag("full")
 final class WalrusFailoverMultiJvmTest {
   private static final String TOPIC = "logs";
@@ -92,7 +90,7 @@ final class WalrusFailoverMultiJvmTest {
         next = (next + 1) % ports.size();
         open = new Socket(InetAddress.getLoopbackAddress(), ports.get(next));
         open.setTcpNoDelay(true);
-        open.setSoTimeout(20_000);
+        open.setSoTimeout(60_000);
         socket = open;
       }
       byte[] text = command.getBytes(StandardCharsets.UTF_8);

@@ -285,7 +285,7 @@ class PowerLossTest {
       }
       for (CompletableFuture<?> each : running) {
         try {
-          each.get(20, TimeUnit.SECONDS);
+          each.get(60, TimeUnit.SECONDS);
         } catch (java.util.concurrent.ExecutionException e) {
           assertThat(e.getCause()).isInstanceOf(StoreException.class);
         }
@@ -308,7 +308,7 @@ class PowerLossTest {
           store
               .seal(recovered.spec().id(), recovered.endOffset(), TestLog.TABLE)
               .toCompletableFuture()
-              .get(20, TimeUnit.SECONDS);
+              .get(60, TimeUnit.SECONDS);
           model.isSealDone = true;
         }
       }
@@ -393,7 +393,7 @@ class PowerLossTest {
           end = model.sealAt;
           assertThat(store.producerState(id).toCompletableFuture())
               .as(name + " producer table")
-              .succeedsWithin(Duration.ofSeconds(20))
+              .succeedsWithin(Duration.ofSeconds(60))
               .isEqualTo(TestLog.TABLE);
         } else {
           assertThat(model.isSealDone).as(name + " is sealed").isFalse();

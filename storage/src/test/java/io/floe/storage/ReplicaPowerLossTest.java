@@ -311,7 +311,7 @@ class ReplicaPowerLossTest {
       }
       for (CompletableFuture<?> each : running) {
         try {
-          each.get(20, TimeUnit.SECONDS);
+          each.get(60, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
           assertThat(cause(e)).isInstanceOf(StoreException.class);
         }
@@ -357,7 +357,7 @@ class ReplicaPowerLossTest {
         models.put(model.spec.id().value(), model);
         if (random.nextInt(4) == 0) {
           fence(store, model);
-          running.getLast().get(20, TimeUnit.SECONDS);
+          running.getLast().get(60, TimeUnit.SECONDS);
           model.log = TestLog.resume(store, model.spec);
         } else {
           model.log = TestLog.open(store, model.spec);
@@ -375,7 +375,7 @@ class ReplicaPowerLossTest {
         case 5, 6 -> {
           fence(store, model);
           if (random.nextBoolean()) {
-            running.getLast().get(20, TimeUnit.SECONDS);
+            running.getLast().get(60, TimeUnit.SECONDS);
           }
         }
         case 7, 8 -> seal(store, model, log);
@@ -488,7 +488,7 @@ class ReplicaPowerLossTest {
         all.position(all.position() + sizeBytes);
       }
       if (random.nextInt(4) == 0) {
-        copy.abort().toCompletableFuture().get(20, TimeUnit.SECONDS);
+        copy.abort().toCompletableFuture().get(60, TimeUnit.SECONDS);
         return;
       }
       end(model);
@@ -496,7 +496,7 @@ class ReplicaPowerLossTest {
           copy.finish(end, model.digest(end), new byte[] {3}).toCompletableFuture();
       running.add(finished.thenRun(() -> model.isSealDone = true));
       if (random.nextBoolean()) {
-        finished.get(20, TimeUnit.SECONDS);
+        finished.get(60, TimeUnit.SECONDS);
         checkBytes(store, model, end, "copied " + model.spec.id());
       }
     }

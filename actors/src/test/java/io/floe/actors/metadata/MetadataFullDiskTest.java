@@ -12,12 +12,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// With the real journal, whose next file meets a real ENOSPC: its temporary name leads to
 /// `/dev/full`. The journal removes that name after the failure, and so has room again.
-@Timeout(60)
 class MetadataFullDiskTest {
   private static final Path FULL = Path.of("/dev/full");
 

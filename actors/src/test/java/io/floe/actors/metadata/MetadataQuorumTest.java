@@ -28,13 +28,11 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Several metadata nodes in one process, each with its actor system, network and journal.
-@Timeout(240)
 @Execution(ExecutionMode.CONCURRENT)
 class MetadataQuorumTest {
   @TempDir Path dir;

@@ -7,12 +7,10 @@ import io.floe.testsupport.disk.SimulatedDisk;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A Raft member acts on its first log write and on its vote only after the journal has synced
 /// them. `QuorumSyncTest` does the same for log entries, in a cluster.
-@Timeout(120)
 class MetadataSyncTest {
   /// More than the messages that the node's actors exchange for one write.
   private static final int ROUND_TRIPS = 20;

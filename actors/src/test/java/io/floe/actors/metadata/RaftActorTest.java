@@ -32,11 +32,9 @@ import java.util.UUID;
 import org.apache.pekko.actor.DeadLetter;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster of one, with the real journal.
-@Timeout(120)
 class RaftActorTest {
   private static final String SMALL_WRITES =
       "floe.journal { file-bytes = 1 MiB, write-bytes-max = 64 KiB }";

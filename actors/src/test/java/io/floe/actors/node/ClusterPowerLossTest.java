@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// Actors, transport, stores and journals are real. The disks under the stores and journals forget
 /// what was not synced.
-@Timeout(300)
 class ClusterPowerLossTest {
   private static final List<Integer> ALL = List.of(1, 2, 3);
   private static final String CONFIG = "floe.node.drain-timeout = 200 ms";

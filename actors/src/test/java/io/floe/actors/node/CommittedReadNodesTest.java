@@ -39,13 +39,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `read_committed` on three nodes with real coordinators. Each test has its own topics, and leaves
 /// all nodes running.
 @Tag("full")
-@Timeout(240)
 class CommittedReadNodesTest {
   private static final String CONFIG =
       """

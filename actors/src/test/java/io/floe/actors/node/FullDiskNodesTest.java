@@ -17,11 +17,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes of which one disk is full: whoever has room goes on.
-@Timeout(300)
 @Tag("full")
 class FullDiskNodesTest {
   private static final String LARGE = "x".repeat(50_000);

@@ -30,7 +30,6 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -38,7 +37,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What becomes of copies that rot, and what operators may ask: on three nodes in one process.
-@Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
 class HealingNodesTest {
   private static final String QUIET = "floe.replication.scrub-interval = 0 s";

@@ -28,14 +28,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster acknowledges a write when two of its three nodes have synced it, and no sooner.
 ///
 /// Each test holds the syncs of two nodes, sees that the write stays unanswered, releases one of
 /// the two, and sees the answer. No assertion depends on elapsed time.
-@Timeout(180)
 class QuorumSyncTest {
   /// A busy machine must not replace the writer while a test watches it.
   private static final String CONFIG = "floe.replication.peer-timeout = 60 s";

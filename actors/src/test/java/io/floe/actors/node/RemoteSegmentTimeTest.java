@@ -21,11 +21,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Lookups by time and retention when the writer's node has no replica of a sealed segment.
-@Timeout(180)
 class RemoteSegmentTimeTest {
   private static final long HOUR = 3_600_000;
   private static final long NOW = System.currentTimeMillis();

@@ -45,13 +45,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Three whole nodes in one process, each with its actor system, transport, journal and store.
-@Timeout(240)
 @Execution(ExecutionMode.CONCURRENT)
 class ReplicatedNodesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

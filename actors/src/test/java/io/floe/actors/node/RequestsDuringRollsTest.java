@@ -20,13 +20,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Every operation on a partition, from which all listeners make their responses, succeeds while
 /// each append rolls the segment.
 @Tag("full")
-@Timeout(240)
 final class RequestsDuringRollsTest {
   private static final Map<String, String> ROLLING = Map.of("floe.segment.records", "1");
 

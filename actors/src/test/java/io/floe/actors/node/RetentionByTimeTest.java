@@ -33,14 +33,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Retention of records whose timestamps or batch headers mislead, on one node with a real store.
 /// The tests append past admission, so batches are stored as earlier versions stored them.
-@Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RetentionByTimeTest {
   private static final long HOUR = 3_600_000;

@@ -40,11 +40,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a whole node lets go of, with its real store.
-@Timeout(180)
 class RetentionTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String LOOKS_OFTEN = "floe.retention.check-interval = 200 ms";

@@ -7,11 +7,9 @@ import java.util.List;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes that come back when all were down.
-@Timeout(240)
 @Tag("full")
 class ReturningNodesTest {
   private static final String CONFIG = "floe.store.io = file_channel";

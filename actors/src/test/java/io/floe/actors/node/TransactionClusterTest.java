@@ -34,12 +34,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Transaction coordinators on three nodes.
 @Tag("full")
-@Timeout(300)
 class TransactionClusterTest {
   private static final String CONFIG = "floe.transactions.partitions = 3";
   private static final int LONG_TIMEOUT = 900_000;

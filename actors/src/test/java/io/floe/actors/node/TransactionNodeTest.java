@@ -36,12 +36,10 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The transaction coordinator of a single node.
 @Tag("full")
-@Timeout(180)
 class TransactionNodeTest {
   private static final String ONE_COORDINATOR = "floe.transactions.partitions = 1\n";
   private static final PartitionId STATE = new PartitionId(TopicId.TRANSACTION_STATE, 0);

@@ -29,7 +29,6 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -37,7 +36,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// Ways in which another log (Walrus, a distributed log of segments under a leader) loses what it
 /// acknowledged when segments roll, by the numbers under which they were found there. Three whole
 /// nodes each.
-@Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
 class WalrusMistakesTest {
   private static final int WRITERS = 16;

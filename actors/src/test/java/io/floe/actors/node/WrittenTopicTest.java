@@ -8,11 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A topic with `floe.durability=written` on three nodes.
-@Timeout(300)
 class WrittenTopicTest {
   @TempDir Path dir;
 

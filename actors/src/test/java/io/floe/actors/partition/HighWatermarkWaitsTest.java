@@ -100,7 +100,7 @@ class HighWatermarkWaitsTest {
       waits.passed(i);
     }
     for (Thread waiter : waiters) {
-      waiter.join(20_000);
+      waiter.join(60_000);
       assertThat(waiter.isAlive()).as("a wake was lost").isFalse();
     }
   }

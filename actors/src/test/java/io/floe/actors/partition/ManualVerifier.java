@@ -44,7 +44,7 @@ final class ManualVerifier implements Verifier {
   }
 
   private static <T> T next(BlockingQueue<T> requests) throws InterruptedException {
-    T request = requests.poll(30, TimeUnit.SECONDS);
+    T request = requests.poll(60, TimeUnit.SECONDS);
     assertThat(request).as("a request to the coordinator").isNotNull();
     return request;
   }

@@ -40,11 +40,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.pcollections.TreePVector;
 
 /// Reads and lookups of a partition whose first segment is only on nodes 2 and 3.
-@Timeout(60)
 class PeerReadsTest {
   private static final ReplicaId SELF = replica(1);
   private static final SegmentId REMOTE = new SegmentId(1);

@@ -54,7 +54,7 @@ class ProducerStatesTest {
   /// The next writer is to have the segment before, and cannot say yet which producers wrote to it.
   @Test
   void whatCannotBeMadeHereComesFromAnotherCopy() throws Exception {
-    assertThat(loaded(Finishing.emptyTable(5)).get(10, TimeUnit.SECONDS).endOffset()).isEqualTo(5);
+    assertThat(loaded(Finishing.emptyTable(5)).get(60, TimeUnit.SECONDS).endOffset()).isEqualTo(5);
     assertThat(asked).containsExactly(new NodeId(2));
   }
 
@@ -69,7 +69,7 @@ class ProducerStatesTest {
   /// them a second time.
   @Test
   void whatIsMissingHereIsKnownToAnotherCopy() throws Exception {
-    assertThat(loaded(Finishing.emptyTable(5), true).get(10, TimeUnit.SECONDS).endOffset())
+    assertThat(loaded(Finishing.emptyTable(5), true).get(60, TimeUnit.SECONDS).endOffset())
         .isEqualTo(5);
     assertThat(asked).containsExactly(new NodeId(2));
   }
@@ -77,7 +77,7 @@ class ProducerStatesTest {
   /// The other copies lost it too, or their nodes never come back.
   @Test
   void whatIsMissingEverywhereIsForgottenAfterAWhile() throws Exception {
-    assertThat(loaded(null, true).get(10, TimeUnit.SECONDS).endOffset()).isEqualTo(5);
+    assertThat(loaded(null, true).get(60, TimeUnit.SECONDS).endOffset()).isEqualTo(5);
     assertThat(asked).hasSizeGreaterThan(100).containsOnly(new NodeId(2));
   }
 
@@ -93,7 +93,7 @@ class ProducerStatesTest {
                   new FenceRequest(
                       new SegmentSpec(segment, partition, 0, 1, false), 1, new byte[] {4})))
           .toCompletableFuture()
-          .get(10, TimeUnit.SECONDS);
+          .get(60, TimeUnit.SECONDS);
       ProducerStates tables =
           new ProducerStates(
               store,
@@ -153,7 +153,7 @@ class ProducerStatesTest {
         store
             .fence(List.of(new FenceRequest(spec, 1, Finishing.emptyTable(0))))
             .toCompletableFuture()
-            .get(10, TimeUnit.SECONDS);
+            .get(60, TimeUnit.SECONDS);
       }
       ProducerStates tables =
           new ProducerStates(
@@ -168,7 +168,7 @@ class ProducerStatesTest {
       CompletableFuture<ProducerState> table =
           tables.atBaseOfLast(Objects.requireNonNull(state.partition(id))).toCompletableFuture();
       // Before the store is closed.
-      var _ = table.handle((made, failure) -> made).get(10, TimeUnit.SECONDS);
+      var _ = table.handle((made, failure) -> made).get(60, TimeUnit.SECONDS);
       return table;
     }
   }

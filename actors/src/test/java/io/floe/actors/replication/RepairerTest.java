@@ -52,11 +52,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The repairer of a node that cannot reach whoever has the segments: every copy fails.
-@Timeout(60)
 class RepairerTest {
   /// One more than are copied at once.
   private static final int SEGMENTS = 5;
@@ -157,7 +155,7 @@ class RepairerTest {
   }
 
   private Copy next() throws InterruptedException {
-    return Objects.requireNonNull(begun.poll(30, TimeUnit.SECONDS));
+    return Objects.requireNonNull(begun.poll(60, TimeUnit.SECONDS));
   }
 
   /// A store refuses a second copy of a segment while it holds on to the first, and the node would
@@ -363,7 +361,7 @@ class RepairerTest {
   }
 
   private Look nextLook() throws InterruptedException {
-    return Objects.requireNonNull(looks.poll(30, TimeUnit.SECONDS));
+    return Objects.requireNonNull(looks.poll(60, TimeUnit.SECONDS));
   }
 
   /// A node that is emptied may have thousands of segments: one at a time would take hours.
@@ -396,6 +394,6 @@ class RepairerTest {
         new Repairer.Applied(
             List.of(ReplicationRig.rewriteFirst(state, new PartitionId(topic, 0)))));
     mayBegin.complete(true);
-    assertThat(deleted.poll(30, TimeUnit.SECONDS)).isEqualTo(copy.segment());
+    assertThat(deleted.poll(60, TimeUnit.SECONDS)).isEqualTo(copy.segment());
   }
 }

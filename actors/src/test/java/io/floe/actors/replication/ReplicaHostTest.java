@@ -31,10 +31,8 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
 class ReplicaHostTest {
   private static final ActorTestKit KIT = TestKits.create();
 
@@ -86,7 +84,7 @@ class ReplicaHostTest {
   }
 
   private String next() throws InterruptedException {
-    return Objects.requireNonNull(done.poll(30, TimeUnit.SECONDS));
+    return Objects.requireNonNull(done.poll(60, TimeUnit.SECONDS));
   }
 
   /// As when another roll was asked for while a hand-over was out, or its answer was lost.

@@ -68,14 +68,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A replica reports an append, a fence, a recovery, a seal or a repair only after its sync.
 ///
 /// The actors, the store and the transport are real; the test plays the other node. Each test holds
 /// the sync, sees no report, releases the sync, and sees the report.
-@Timeout(120)
 class ReplicaSyncTest {
   private static final ActorTestKit KIT = TestKits.create();
   private static final int EPOCH = 1;

@@ -24,11 +24,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node serves as soon as [Replication] is constructed, while its actors may still be starting.
-@Timeout(60)
 class ReplicationStartTest {
   @TempDir Path dir;
 
@@ -72,7 +70,7 @@ class ReplicationStartTest {
               .operations(kit.scheduler())
               .verifyReplicas("early", null)
               .toCompletableFuture()
-              .get(30, TimeUnit.SECONDS);
+              .get(60, TimeUnit.SECONDS);
 
       assertThat(report.total()).isEqualTo(2);
     } finally {

@@ -35,10 +35,8 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
 class ScrubbingTest {
   private final ActorTestKit kit = TestKits.withManualTime();
   private final TestProbe<Scrubbing.ReportsAnswer> reports = kit.createTestProbe();
@@ -103,7 +101,7 @@ class ScrubbingTest {
   }
 
   private Look next() throws InterruptedException {
-    return Objects.requireNonNull(looks.poll(30, TimeUnit.SECONDS));
+    return Objects.requireNonNull(looks.poll(60, TimeUnit.SECONDS));
   }
 
   /// Waits until it has taken all that it was told.

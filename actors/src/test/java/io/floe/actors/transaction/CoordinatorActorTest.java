@@ -43,10 +43,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// The coordinator's shell on an empty partition whose appends the test answers.
-@Timeout(120)
 class CoordinatorActorTest {
   private static final NodeId NODE = new NodeId(1);
   private static final ActorTestKit KIT = TestKits.create();

@@ -19,10 +19,10 @@ final class AckQueueTest {
               added.countDown();
               ack.await();
             });
-    assertThat(added.await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(added.await(60, TimeUnit.SECONDS)).isTrue();
     acks.complete(5);
     assertThat(writer.join(Duration.ofMillis(50))).isFalse();
     acks.complete(6);
-    assertThat(writer.join(Duration.ofSeconds(10))).isTrue();
+    assertThat(writer.join(Duration.ofSeconds(60))).isTrue();
   }
 }

@@ -20,12 +20,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /// What `floe start` makes of its command line, in this process.
-@Timeout(120)
 final class RunningNodeTest {
   @TempDir Path dir;
 

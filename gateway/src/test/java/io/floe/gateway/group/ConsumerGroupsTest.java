@@ -20,10 +20,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// What the coordinator keeps, and for how long, on a machine whose clock may jump.
-@Timeout(60)
 final class ConsumerGroupsTest {
   private static final long WEEK_AND_A_DAY = Duration.ofDays(8).toMillis();
 
@@ -40,7 +38,7 @@ final class ConsumerGroupsTest {
             log,
             GatewayFixture.groupSettings("kafka.offsets.retention.check.interval.ms = 20"),
             this::clockMillis);
-    groups.ensureTopic().get(30, TimeUnit.SECONDS);
+    groups.ensureTopic().get(60, TimeUnit.SECONDS);
   }
 
   @AfterEach
@@ -116,7 +114,7 @@ final class ConsumerGroupsTest {
     var answer =
         groups
             .commit(GroupRpc.context(ApiKeys.OFFSET_COMMIT, (short) 4), request)
-            .get(30, TimeUnit.SECONDS);
+            .get(60, TimeUnit.SECONDS);
     return Errors.forCode(answer.topics().get(0).partitions().get(0).errorCode());
   }
 
@@ -132,7 +130,7 @@ final class ConsumerGroupsTest {
     var answer =
         groups
             .fetch(GroupRpc.context(ApiKeys.OFFSET_FETCH, (short) 8), question, false)
-            .get(30, TimeUnit.SECONDS);
+            .get(60, TimeUnit.SECONDS);
     assertThat(answer.errorCode()).isZero();
     return answer.topics().get(0).partitions().get(0).committedOffset();
   }

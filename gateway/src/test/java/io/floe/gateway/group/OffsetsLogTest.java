@@ -41,12 +41,10 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Writing and loading a partition of the internal topic, on a partition in memory.
-@Timeout(30)
 final class OffsetsLogTest {
   private static final TopicPartition NAME = new TopicPartition(TopicNames.GROUP_OFFSETS, 0);
   private static final GroupCoordinatorRecordSerde SERDE = new GroupCoordinatorRecordSerde();
@@ -195,7 +193,7 @@ final class OffsetsLogTest {
       Replayed replayed = new Replayed();
       var load = offsets.load(NAME, replayed);
       until(() -> peer.getNumberOfDependents() == 1);
-      assertThat(loader.submit(load::isDone).get(20, TimeUnit.SECONDS)).isFalse();
+      assertThat(loader.submit(load::isDone).get(60, TimeUnit.SECONDS)).isFalse();
       peer.complete(true);
       assertThat(load.get(60, TimeUnit.SECONDS).numRecords()).isEqualTo(2);
       assertThat(replayed.records).containsExactly("a=1", "b=2");

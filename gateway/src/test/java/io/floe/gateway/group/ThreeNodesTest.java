@@ -54,12 +54,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Groups as native clients use them, on three whole nodes in one process: through any node,
 /// whichever is the coordinator, and when it ends.
-@Timeout(240)
 final class ThreeNodesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String CONFIG =

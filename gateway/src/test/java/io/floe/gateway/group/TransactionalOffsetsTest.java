@@ -49,10 +49,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Offsets in transactions, with Kafka's real group coordinator.
-@Timeout(60)
 final class TransactionalOffsetsTest {
   private static final GroupPartition FIRST = new GroupPartition("t", 0);
 

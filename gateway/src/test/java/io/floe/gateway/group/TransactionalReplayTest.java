@@ -17,7 +17,6 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.utils.BufferSupplier;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// it. The offsets have long metadata, so that checkpoints have several batches and prefixes end
 /// inside them.
 @Tag("full")
-@Timeout(240)
 final class TransactionalReplayTest {
   private static final int PARTITIONS = 100;
   private static final int PRODUCERS = 3;

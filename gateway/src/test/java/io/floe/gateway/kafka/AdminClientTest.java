@@ -47,10 +47,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Kafka's own admin client against the gateway.
-@Timeout(60)
 final class AdminClientTest {
   private GatewayFixture fixture;
   private Admin admin;

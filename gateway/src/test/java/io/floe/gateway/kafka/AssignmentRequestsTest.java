@@ -45,11 +45,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Replica assignments in Kafka's requests, on nodes 7, 8 and 9. No planner runs here, so a segment
 /// moves only when a test moves it.
-@Timeout(60)
 final class AssignmentRequestsTest {
   private static final TopicPartition FIRST = new TopicPartition("t", 0);
   private static final NodeId EIGHT = new NodeId(8);

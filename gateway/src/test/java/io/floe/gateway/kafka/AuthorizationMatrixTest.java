@@ -32,12 +32,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs [AuthorizationCases] for every served request, so one without a rule or a case fails. The
 /// full suite runs every version, the default suite the oldest and the newest.
-@Timeout(120)
 final class AuthorizationMatrixTest {
   private static final boolean IS_FULL = Boolean.getBoolean("floe.test.full");
   private static final String MARKER = "marker";

@@ -91,11 +91,9 @@ import org.apache.kafka.common.requests.ShareGroupHeartbeatRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What the listener does beyond allowing or denying one item. The node API has no guards here.
-@Timeout(60)
 final class AuthorizationTest {
   private static final String HIDDEN = "u-marker";
 

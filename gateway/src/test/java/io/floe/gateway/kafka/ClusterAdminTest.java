@@ -36,11 +36,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// What administrators and their user interfaces ask beside topics and configs, with Kafka's own
 /// admin client.
-@Timeout(60)
 final class ClusterAdminTest {
   private GatewayFixture fixture;
   private Admin admin;

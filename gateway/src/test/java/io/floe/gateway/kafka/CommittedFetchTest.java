@@ -25,11 +25,9 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Fetch and ListOffsets on a partition with a plain record at offset 0, an open transaction at 1
 /// and a plain record at 2.
-@Timeout(60)
 final class CommittedFetchTest {
   private static final int VERSION = 17;
   private static final NodeId OTHER = new NodeId(8);

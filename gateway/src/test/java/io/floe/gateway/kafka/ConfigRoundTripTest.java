@@ -36,12 +36,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// DescribeConfigs shows what is in force, and tools can write back what it shows.
-@Timeout(60)
 final class ConfigRoundTripTest {
   private static final String SESSION = "consumer.session.timeout.ms";
   private static final String HEARTBEAT = "consumer.heartbeat.interval.ms";

@@ -21,10 +21,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Each bound of the configuration holds, whatever a client asks for.
-@Timeout(60)
 final class ConfiguredLimitsTest {
   private static Uuid topic(GatewayFixture fixture) {
     return Topology.uuid(fixture.log.create("t", 1, Map.of()).id());

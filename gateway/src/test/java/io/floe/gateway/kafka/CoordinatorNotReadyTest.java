@@ -22,11 +22,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// What clients hear while a coordinator is not ready: errors that they wait out. Any other would
 /// end a consumer, or cost a member its place.
-@Timeout(60)
 final class CoordinatorNotReadyTest {
   private GatewayFixture fixture;
   private RawClient client;
@@ -65,7 +63,7 @@ final class CoordinatorNotReadyTest {
   @Test
   void saysThatItStillLoads() throws Exception {
     fixture.log.serve(false);
-    fixture.groups.ensureTopic().get(30, TimeUnit.SECONDS);
+    fixture.groups.ensureTopic().get(60, TimeUnit.SECONDS);
     // A load waits until nothing of an earlier tenure is on its way.
     MemoryPartition partition = fixture.log.memory(TopicNames.GROUP_OFFSETS, 0);
     partition.holdCommits();

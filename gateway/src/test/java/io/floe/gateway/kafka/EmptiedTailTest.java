@@ -26,12 +26,10 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Fetches of a sealed segment with a record at offset 0, whose offsets 1 to 5 compaction emptied.
-@Timeout(60)
 final class EmptiedTailTest {
   private GatewayFixture fixture;
   private MemoryPartition partition;

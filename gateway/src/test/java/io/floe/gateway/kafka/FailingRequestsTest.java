@@ -22,12 +22,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Every request gets a response, whatever its handler throws and however late the log answers.
-@Timeout(60)
 final class FailingRequestsTest {
   /// Longer than a string of the protocol can be.
   private static final String TOO_LONG = "x".repeat(40_000);

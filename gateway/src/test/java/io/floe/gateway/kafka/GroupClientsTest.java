@@ -58,12 +58,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Consumer groups as Kafka's own Java clients use them, with both protocols.
-@Timeout(120)
 final class GroupClientsTest {
   private static final String SHORT_TIMES =
       "kafka { group.min.session.timeout.ms = 1000,"

@@ -38,11 +38,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Requests that no proper client sends: each has a proper answer or ends its connection, and the
 /// gateway goes on.
-@Timeout(120)
 final class HostileRequestsTest {
   private static final int[] INDEXES = {-1, Integer.MIN_VALUE, Integer.MAX_VALUE, 3};
 

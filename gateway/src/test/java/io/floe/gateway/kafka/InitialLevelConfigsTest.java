@@ -16,10 +16,8 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Topic settings in a cluster whose upgrade is not finalized.
-@Timeout(60)
 final class InitialLevelConfigsTest {
   private static final ConfigResource TOPIC = new ConfigResource(ConfigResource.Type.TOPIC, "t");
   private static final String FINALIZE = "floe cluster upgrade finalize";

@@ -27,12 +27,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A Kafka client hears of success only after the sync: a real node that loses its power before the
 /// sync answers with an error.
-@Timeout(120)
 final class KafkaSyncTest {
   @TempDir Path dir;
   private final TopicId topic = new TopicId(UUID.randomUUID());

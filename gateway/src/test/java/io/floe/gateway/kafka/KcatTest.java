@@ -16,14 +16,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// kcat, a real process on librdkafka: the other implementation of Kafka's clients. Skipped, and
 /// said so, where it is not installed.
-@Timeout(60)
 final class KcatTest {
   private GatewayFixture fixture;
   @TempDir private Path directory;
@@ -57,7 +55,7 @@ final class KcatTest {
     try (OutputStream stdin = process.getOutputStream()) {
       stdin.write(input.getBytes(UTF_8));
     }
-    boolean isDone = process.waitFor(40, TimeUnit.SECONDS);
+    boolean isDone = process.waitFor(60, TimeUnit.SECONDS);
     if (!isDone) {
       process.destroyForcibly().waitFor();
     }

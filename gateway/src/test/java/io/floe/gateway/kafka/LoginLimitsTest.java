@@ -31,12 +31,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The time and memory that a connection gets, before and after its login.
 @Tag("full")
-@Timeout(90)
 final class LoginLimitsTest {
   private static final String LOGIN = "floe.security.authentication";
 

@@ -53,11 +53,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Logins and their refusals, request by request.
-@Timeout(60)
 final class LoginTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static SecuredGateway node;

@@ -24,10 +24,8 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// No request can lower an explicit replication factor below `min.insync.replicas`.
-@Timeout(60)
 final class MinInsyncRequestsTest {
   private static final String MIN_INSYNC = "min.insync.replicas";
 

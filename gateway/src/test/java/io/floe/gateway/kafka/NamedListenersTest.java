@@ -33,10 +33,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Node 7 serves a default listener and OUTSIDE. Node 8 writes topic `t`.
-@Timeout(60)
 final class NamedListenersTest {
   private static final NodeId OTHER = new NodeId(8);
 

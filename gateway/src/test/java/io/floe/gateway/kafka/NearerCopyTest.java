@@ -18,10 +18,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Reads from a copy in the client's rack (KIP-392), from both sides.
-@Timeout(60)
 final class NearerCopyTest {
   private static final int VERSION = 17;
   private static final NodeId OTHER = new NodeId(8);

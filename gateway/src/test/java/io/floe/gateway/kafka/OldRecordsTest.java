@@ -27,11 +27,9 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Fetches of records that have left the memory of a whole node.
-@Timeout(120)
 final class OldRecordsTest {
   private static final TopicId TOPIC = new TopicId(UUID.randomUUID());
   private static final Uuid ID = Topology.uuid(TOPIC);

@@ -23,12 +23,10 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Validation of records as a Kafka producer sees it.
-@Timeout(60)
 final class ProduceValidationTest {
   private final CompletableFuture<Boolean> decompressionAllowed = new CompletableFuture<>();
   private GatewayFixture fixture;

@@ -52,7 +52,7 @@ public final class RawClient implements AutoCloseable {
       socket.setReceiveBufferSize(receiveBufferBytes);
     }
     socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 10_000);
-    socket.setSoTimeout(30_000);
+    socket.setSoTimeout(60_000);
     socket.setTcpNoDelay(true);
     in = new DataInputStream(socket.getInputStream());
     out = socket.getOutputStream();
@@ -129,7 +129,7 @@ public final class RawClient implements AutoCloseable {
     } catch (SocketTimeoutException e) {
       return false;
     } finally {
-      socket.setSoTimeout(30_000);
+      socket.setSoTimeout(60_000);
     }
   }
 

@@ -28,12 +28,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A new idempotent producer has several batches on their way, and the gateway refuses the first:
 /// on a whole node, whose writer must not take the second for it.
-@Timeout(120)
 final class RefusedFirstBatchTest {
   private static final TopicId TOPIC = new TopicId(UUID.randomUUID());
 

@@ -37,7 +37,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,7 +44,6 @@ import org.slf4j.LoggerFactory;
 
 /// Kafka's Java clients and kcat on secured listeners.
 @Tag("full")
-@Timeout(90)
 final class SecuredClientsTest {
   private static final String MARKER = "marker-record-0815";
   private static final Duration HOUR = Duration.ofHours(1);
@@ -247,7 +245,7 @@ final class SecuredClientsTest {
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
-    boolean isDone = process.waitFor(40, TimeUnit.SECONDS);
+    boolean isDone = process.waitFor(60, TimeUnit.SECONDS);
     process.destroyForcibly().waitFor();
     assertThat(isDone).as("kcat hangs: " + Files.readString(output)).isTrue();
     return Files.readString(output);

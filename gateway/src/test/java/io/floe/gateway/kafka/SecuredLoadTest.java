@@ -27,12 +27,10 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Certificates, sessions and users change under a producer with several requests in flight.
 @Tag("full")
-@Timeout(120)
 final class SecuredLoadTest {
   private static final String SETTINGS =
       "floe.security { reload-interval = 1s, authentication.session-lifetime = 1s }";

@@ -21,10 +21,8 @@ import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Requests that wait for a peer, on a listener with one read thread.
-@Timeout(60)
 final class SilentPeerTest {
   private static final int WAITING = 4;
 

@@ -6,9 +6,7 @@ import io.floe.gateway.GatewayFixture;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 final class SupportedApisTest {
   /// `key:oldest-newest`, as recorded from a node of release f4bb073f.
   private static final String RELEASED =

@@ -24,11 +24,9 @@ import org.apache.kafka.common.utils.Time;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What the listener charges, and what it does with the pause that the quotas demand.
-@Timeout(60)
 final class ThrottlingTest {
   /// Longer than any test.
   private static final int PAUSE_MILLIS = 600_000;

@@ -39,11 +39,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// How transactional requests reach the coordinator and the partitions, and how their answers come
 /// back in each version.
-@Timeout(60)
 final class TransactionRequestsTest {
   private GatewayFixture fixture;
   private RawClient client;

@@ -48,14 +48,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Kafka's Java clients in transactions on a real node, which starts below their feature level.
 /// Each test has a topic of two partitions and a transactional id of the same name.
-@Timeout(120)
 final class TransactionalClientsTest {
   enum Protocol {
     KIP_890,

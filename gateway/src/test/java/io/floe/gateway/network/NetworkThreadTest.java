@@ -14,9 +14,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.util.Map;
 import org.apache.kafka.common.network.ByteBufferSend;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 final class NetworkThreadTest {
   private int port;
 

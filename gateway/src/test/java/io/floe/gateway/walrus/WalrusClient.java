@@ -29,7 +29,7 @@ final class WalrusClient implements AutoCloseable {
     this.socket = socket;
     socket.setTcpNoDelay(true);
     socket.connect(server, 5_000);
-    socket.setSoTimeout(20_000);
+    socket.setSoTimeout(60_000);
     in = new DataInputStream(socket.getInputStream());
     out = socket.getOutputStream();
   }

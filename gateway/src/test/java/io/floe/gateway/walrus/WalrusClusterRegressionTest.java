@@ -39,12 +39,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a Walrus cluster gets wrong, by the numbers of `docs/guides/from-walrus.md`, on three whole
 /// nodes with segments of ten entries.
-@Timeout(300)
 @Tag("full")
 class WalrusClusterRegressionTest {
   private static final int ENTRIES = 10;

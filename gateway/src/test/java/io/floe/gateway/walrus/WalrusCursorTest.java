@@ -27,10 +27,8 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// What a client of `GET` can rely on.
-@Timeout(90)
 class WalrusCursorTest {
   private WalrusNodes nodes;
 

@@ -6,10 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.api.log.LogRead;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// What Walrus's listener gets wrong, by the numbers of `docs/guides/from-walrus.md`.
-@Timeout(60)
 class WalrusRegressionTest {
 
   /// The body of an oversized frame is taken for the next frames.

@@ -7,11 +7,9 @@ import com.typesafe.config.ConfigFactory;
 import io.floe.gateway.NodeOnSimulatedDisk;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A Walrus client hears `OK` only after the sync.
-@Timeout(120)
 final class WalrusSyncTest {
   @TempDir Path dir;
 

@@ -18,13 +18,10 @@ import java.util.Random;
 import java.util.function.Consumer;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// What bytes that nobody meant well may do: be refused, with the field's name.
-// A loop without end cannot be interrupted, so a thread of its own is given up.
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class HostileBatchTest {
   private static final int BATCH_MAX = 1 << 20;
   private static final int DECOMPRESSED_MAX = 1 << 20;

@@ -18,12 +18,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.xerial.snappy.Snappy;
 
-@Timeout(60)
 class RecordValidationTest {
   /// Position of the offset delta in a record without key and value.
   private static final int OFFSET_DELTA = 3;

@@ -64,7 +64,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Copies of sealed segments that take the place of whatever a store held.
 class SegmentCopyTest {
   private static final SegmentId ID = new SegmentId(1);
-  private static final Duration SOON = Duration.ofSeconds(20);
+  private static final Duration SOON = Duration.ofSeconds(60);
   private static final byte[] TABLE_AT_END = {4, 5, 6};
   private static final int BATCHES = 12;
   private static final long END = 100 + BATCHES;

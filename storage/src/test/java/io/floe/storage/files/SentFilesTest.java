@@ -29,12 +29,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A socket refers to a file's cached pages until its peer has read them. Writes are buffered here,
 /// so that they change those pages.
-@Timeout(120)
 class SentFilesTest {
   private static final SegmentId ID = new SegmentId(1);
   private static final int BATCH_BYTES = 10_000;

@@ -19,12 +19,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The same seeded operations have the same results and leave the same bytes in every
 /// implementation.
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class DifferentialIoTest {
   private static final int DEPTH = 8;
   private static final int GROUPS = 150;

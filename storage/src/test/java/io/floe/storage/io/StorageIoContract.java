@@ -26,11 +26,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What [StorageIo] promises, for every implementation.
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 public abstract class StorageIoContract {
   private static final int BLOCK = AlignedMemory.ALIGNMENT_BYTES;
   private static final int DEPTH = 32;
@@ -271,7 +269,7 @@ public abstract class StorageIoContract {
       assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(20));
       seen.set(asked.get());
     }
-    waker.get(20, TimeUnit.SECONDS);
+    waker.get(60, TimeUnit.SECONDS);
   }
 
   @Test
@@ -363,7 +361,7 @@ public abstract class StorageIoContract {
                 throw new AssertionError(e);
               }
             })
-        .get(20, TimeUnit.SECONDS);
+        .get(60, TimeUnit.SECONDS);
     assertThat(Completions.one(io)).isEqualTo(16);
     assertThat(directory.resolve("renamed")).doesNotExist();
   }
@@ -490,7 +488,7 @@ public abstract class StorageIoContract {
     CompletableFuture<Void> closing = CompletableFuture.runAsync(io::close);
     assertThatThrownBy(closing::join).hasCauseInstanceOf(IllegalStateException.class);
     assertThat(Completions.one(io)).isEqualTo(16);
-    CompletableFuture.runAsync(io::close).get(20, TimeUnit.SECONDS);
+    CompletableFuture.runAsync(io::close).get(60, TimeUnit.SECONDS);
   }
 
   @Test

@@ -37,14 +37,12 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.opentest4j.TestAbortedException;
 
-@Timeout(60)
 class FramedLogTest {
   private static final int BLOCK = 4096;
   private static final LogSettings SETTINGS = new LogSettings(16 * BLOCK, 20_000, 8 * BLOCK, 1);

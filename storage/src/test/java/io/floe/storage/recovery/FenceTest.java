@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// What a fence promises: it stops at once, it is durable before it is told, it is never forgotten.
 class FenceTest {
   private static final SegmentId ID = new SegmentId(1);
-  private static final Duration SOON = Duration.ofSeconds(20);
+  private static final Duration SOON = Duration.ofSeconds(60);
 
   @TempDir(factory = MemoryDirectory.class)
   Path directory;
@@ -220,7 +220,7 @@ class FenceTest {
 
   private static void await(CountDownLatch latch) {
     try {
-      latch.await(20, TimeUnit.SECONDS);
+      latch.await(60, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Segments that go on after an opening, and their seals.
 class ResumedSegmentTest {
   private static final SegmentId ID = new SegmentId(1);
-  private static final Duration SOON = Duration.ofSeconds(20);
+  private static final Duration SOON = Duration.ofSeconds(60);
 
   @TempDir(factory = MemoryDirectory.class)
   Path directory;

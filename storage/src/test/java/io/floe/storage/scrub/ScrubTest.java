@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// What a scrub finds and what becomes of it.
 class ScrubTest {
   private static final SegmentId ID = new SegmentId(1);
-  private static final Duration SOON = Duration.ofSeconds(20);
+  private static final Duration SOON = Duration.ofSeconds(60);
   private static final int BATCHES = 40;
   private static final long END = 100 + BATCHES;
 

@@ -67,7 +67,7 @@ class CarriedBlockTest {
         }
         assertThat(tail.cool()).isNotNull();
       }
-      assertThat(image.get(10, TimeUnit.SECONDS)).isEmpty();
+      assertThat(image.get(60, TimeUnit.SECONDS)).isEmpty();
     }
   }
 

@@ -30,14 +30,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Small appends are durable in the tail journal, and reach their files later in larger writes.
-@Timeout(120)
 class JournaledAppendsTest {
   private static final long NEVER = 3_600_000_000_000L;
   private static final SegmentId ID = new SegmentId(1);

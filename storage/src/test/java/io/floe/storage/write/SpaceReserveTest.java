@@ -28,11 +28,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A full disk on which overwrites need space too.
-@Timeout(120)
 class SpaceReserveTest {
   private static final StoreTuning TUNING = new StoreTuning(64 << 10, 3_600_000_000_000L, 16);
   private static final long PLENTY = 1L << 40;

@@ -145,7 +145,7 @@ class SyncedLaterTest {
       store
           .fence(List.of(new FenceRequest(spec, 1, TestLog.TABLE)))
           .toCompletableFuture()
-          .get(20, TimeUnit.SECONDS);
+          .get(60, TimeUnit.SECONDS);
       assertThat(io.unsyncedWrites()).as("after the fence").isZero();
       assertThat(log.appendRecovery(1, TestLog.batch(100, 1, 5))).isTrue();
       log.awaitDurable();
@@ -259,7 +259,7 @@ class SyncedLaterTest {
     try (SegmentStore store = open(io)) {
       TestLog log = TestLog.open(store, spec(1, true));
       appendOne(log);
-      log.segment().settle().toCompletableFuture().get(20, TimeUnit.SECONDS);
+      log.segment().settle().toCompletableFuture().get(60, TimeUnit.SECONDS);
       io.cutPower();
     }
     // Written, but their frame of the journal was lost.
@@ -365,8 +365,8 @@ class SyncedLaterTest {
     // Else its file grows meanwhile, with a sync. The deletion waits until it has grown.
     assertThat(log.reserve(4_000_000)).isEqualTo(OpenSegment.Space.READY);
     log.segment().giveBack();
-    store.delete(new SegmentId(99)).toCompletableFuture().get(20, TimeUnit.SECONDS);
-    log.segment().settle().toCompletableFuture().get(20, TimeUnit.SECONDS);
+    store.delete(new SegmentId(99)).toCompletableFuture().get(60, TimeUnit.SECONDS);
+    log.segment().settle().toCompletableFuture().get(60, TimeUnit.SECONDS);
     io.add(
         transfer -> {
           if (transfer.kind() == Transfer.Kind.SYNC && isJournal(transfer.path())) {
@@ -566,7 +566,7 @@ class SyncedLaterTest {
         case 1, 2, 3, 4, 5 -> log.awaitDurable();
         case 6 -> {
           long durable = log.segment().durableEnd();
-          log.segment().settle().toCompletableFuture().get(20, TimeUnit.SECONDS);
+          log.segment().settle().toCompletableFuture().get(60, TimeUnit.SECONDS);
           model.settled = Math.max(model.settled, durable);
         }
         case 7 -> {

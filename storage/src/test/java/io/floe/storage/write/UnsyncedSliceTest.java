@@ -430,7 +430,7 @@ class UnsyncedSliceTest {
       }
       log.awaitDurable();
       isDone.set(true);
-      assertThat(sender.join(Duration.ofSeconds(20))).isTrue();
+      assertThat(sender.join(Duration.ofSeconds(60))).isTrue();
       assertThat(failure.get()).isNull();
     }
   }

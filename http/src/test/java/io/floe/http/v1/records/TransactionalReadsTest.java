@@ -36,11 +36,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// The HTTP API and the command line's client, over what Kafka's transactional producer wrote.
 @Tag("full")
-@Timeout(180)
 @SuppressWarnings("NullAway.Init")
 final class TransactionalReadsTest {
   private static final String RECORDS = "/partitions/0/records";

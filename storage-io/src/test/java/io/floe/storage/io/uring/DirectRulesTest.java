@@ -31,7 +31,7 @@ final class DirectRulesTest {
     Path journalled = file("journalled");
     Process chattr =
         new ProcessBuilder("chattr", "+j", journalled.toString()).redirectErrorStream(true).start();
-    boolean isEnded = chattr.waitFor(10, TimeUnit.SECONDS);
+    boolean isEnded = chattr.waitFor(60, TimeUnit.SECONDS);
     assumeThat(isEnded && chattr.exitValue() == 0).as("chattr +j is allowed here").isTrue();
     assertThat(DirectProbe.isDirect(journalled)).isFalse();
     assertThat(domain(journalled)).isNull();

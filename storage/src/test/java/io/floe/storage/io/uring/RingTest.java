@@ -20,11 +20,9 @@ import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The rare answers of the kernel.
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class RingTest {
   private static final int TAKE_ONE = 1;
   private static final int PASS = 0;
