@@ -43,17 +43,14 @@ final class NodeZeroMultiJvmTest {
     }
   }
 
+  /// Embedded nodes have always been able to have id 0, so it needs no feature level.
   @Test
-  void aClusterBelowLevelSixRefusesNodeZeroUntilItIsFinalized() throws Exception {
+  void aClusterThatIsNotFinalizedAdmitsNodeZero() throws Exception {
     List<String> levelFive = List.of("--set=floe.metadata.initial-feature-level=5");
     try (Cluster cluster = new Cluster(nodes, directory, 1, _ -> levelFive)) {
       cluster.form(1);
-      NodeProcess refused = cluster.launch(0);
-      assertThat(refused.awaitExit(Nodes.READY_LIMIT)).isNotZero();
-      assertThat(refused.log()).content().contains("id 0 needs feature level 6");
-
-      floe(cluster, 1, "", "cluster", "upgrade", "finalize", "--yes");
       cluster.launch(0).awaitReady(Nodes.READY_LIMIT);
+      eventually(() -> assertThat(cluster.admin(1).describeCluster().nodes().get()).hasSize(2));
     }
   }
 

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// same factor. Either way a warning names them. A tail cache that is set to the whole limit or
 /// more is refused.
 ///
-/// Units: bytes. Source: ADR 49.
+/// Units: bytes. Source: ADR 45.
 public final class MemoryBudgets {
   private static final Logger LOG = LoggerFactory.getLogger(MemoryBudgets.class);
 

@@ -6,7 +6,7 @@ import java.util.function.BiConsumer;
 /// What an uncaught throwable does to the process. The JVM would end only its thread, and leave a
 /// process that hangs, or that exits with 0 once its other threads are done.
 ///
-/// Source: ADR 49.
+/// Source: ADR 45.
 public final class FatalErrors {
   private FatalErrors() {}
 

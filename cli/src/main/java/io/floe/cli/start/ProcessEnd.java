@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// How the process of a node ends. Every end closes the node first, for a limited time. The exit
 /// code is 0 only if a signal asked for the end and nothing failed before it was complete.
 ///
-/// Thread-safety: any thread. Source: ADR 49.
+/// Thread-safety: any thread. Source: ADR 45.
 final class ProcessEnd {
   private final HttpServer http;
   private final Duration stopLimit;

@@ -43,7 +43,7 @@ public enum FeatureLevel {
       "The cluster stores broker settings and topic defaults. The floe.topic-defaults of the nodes'"
           + " configuration take effect, also on existing topics.",
       "A damaged replica no longer blocks a partition that has no spare node.",
-      "Replication can be throttled, a quota can limit request time, and a new node can have id 0.");
+      "Replication can be throttled, and a quota can limit request time.");
 
   /// The highest level that this release supports.
   public static final FeatureLevel HIGHEST = CLUSTER_SETTINGS;

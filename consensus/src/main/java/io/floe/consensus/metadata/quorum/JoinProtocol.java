@@ -341,14 +341,6 @@ final class JoinProtocol {
             new QuorumPolicy.Asker(probe.self(), probe.from(), probe.clusterId(), probe.memberAt()),
             peers.address(sender),
             peers.isAlive(sender, nowNanos));
-    String idProblem =
-        QuorumPolicy.idProblem(sender, probe.levels(), host.metadata().featureLevel());
-    if (verdict.isNew() && idProblem != null && core.role() == RaftRole.LEADER) {
-      // A leader that is starting, or is raising the level, may be about to allow the id.
-      boolean isLevelFinal = isCaughtUp && !LevelRaiser.isPending(core, RaiseFeatureLevel.class);
-      answer(probe.self(), probe.from(), clusterId, isLevelFinal ? idProblem : "", isLevelFinal);
-      return;
-    }
     if (verdict.problem().isEmpty() && verdict.previous() == null) {
       peers.learn(sender, probe.from(), nowNanos);
     }

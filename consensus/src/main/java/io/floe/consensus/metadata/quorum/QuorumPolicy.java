@@ -3,7 +3,6 @@ package io.floe.consensus.metadata.quorum;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Membership;
 import io.floe.model.NodeId;
-import io.floe.model.metadata.FeatureLevel;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -131,16 +130,6 @@ final class QuorumPolicy {
         + (level > levels.highest()
             ? ": start this node with a newer release"
             : ": finalize the cluster's previous upgrade before you install this release");
-  }
-
-  /// Why a new node cannot have its id at the cluster's feature level, or null. Until an upgrade is
-  /// finalized every node must be able to roll back, and `floe start` of the releases before that
-  /// level refuses id 0. A node of such a release is embedded, and has always been admitted.
-  static @Nullable String idProblem(NodeId node, LevelRange levels, FeatureLevel clusterLevel) {
-    FeatureLevel needed = FeatureLevel.CLUSTER_SETTINGS;
-    return node.value() == 0 && levels.contains(needed.number())
-        ? clusterLevel.problem(needed, "a new node with id 0")
-        : null;
   }
 
   /// The error for a node whose data directory took no part in its cluster's recovery.

@@ -28,7 +28,6 @@ import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -37,7 +36,6 @@ import org.junit.jupiter.api.Test;
 class QuorumMemberTest {
   private static final MemberId SELF = new MemberId(new NodeId(1), new StoreIncarnation(1));
   private static final MemberId OTHER = new MemberId(new NodeId(2), new StoreIncarnation(1));
-  private static final MemberId ZERO = new MemberId(new NodeId(0), new StoreIncarnation(1));
   private static final String CLUSTER = ClusterId.of(new UUID(1, 2));
   private static final long SECOND = 1_000_000_000L;
 
@@ -223,45 +221,6 @@ class QuorumMemberTest {
       member.receive(new QuorumMessage.ProbeAnswered(answer, SELF), 0);
     }
     assertThat(events).containsExactly("lacks " + next);
-  }
-
-  @Test
-  void admitsANewNodeZeroOnlyAtTheLevelThatAllowsIt() {
-    start(SELF);
-    register(SELF);
-    assertThat(probeAsZero(LevelRange.THIS_RELEASE).isFatal()).as("while starting").isFalse();
-    member.tick(0);
-    settle();
-
-    Bootstrap.Answer refusal = probeAsZero(LevelRange.THIS_RELEASE);
-    assertThat(refusal.isFatal()).isTrue();
-    assertThat(refusal.problem()).contains("id 0 needs feature level 6", "is at level 1");
-    assertThat(isMember(ZERO)).isFalse();
-
-    metadata =
-        MetadataMachine.apply(metadata, new MetadataEvent.FeatureLevelRaised(FeatureLevel.HIGHEST));
-    assertThat(probeAsZero(LevelRange.THIS_RELEASE).problem()).isEmpty();
-    assertThat(isMember(ZERO)).isTrue();
-  }
-
-  @Test
-  void admitsAnEmbeddedNodeZeroOfAnEarlierRelease() {
-    start(SELF);
-    member.tick(0);
-    settle();
-    assertThat(probeAsZero(new LevelRange(1, 5)).problem()).isEmpty();
-    assertThat(isMember(ZERO)).isTrue();
-  }
-
-  private Bootstrap.Answer probeAsZero(LevelRange levels) {
-    member.receive(new QuorumMessage.Probe("zero:1", "zero", ZERO, null, 0, levels), 0);
-    var reply = (QuorumMessage.ProbeAnswered) sent.getLast();
-    settle();
-    return reply.answer();
-  }
-
-  private boolean isMember(MemberId id) {
-    return Objects.requireNonNull(member.raft().core()).membership().isMember(id);
   }
 
   @Test
