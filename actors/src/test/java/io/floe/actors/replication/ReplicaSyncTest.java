@@ -10,6 +10,7 @@ import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.partition.Footers;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.replication.core.repair.CopyPacer;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.Disposition;
 import io.floe.consensus.replication.message.ReplicationMessage.Acks;
@@ -32,6 +33,7 @@ import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.ChainDigest;
 import io.floe.model.batch.Compression;
 import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.ReplicationThrottle;
 import io.floe.model.metadata.SegmentState;
 import io.floe.storage.BatchRun;
 import io.floe.storage.DurabilityListener;
@@ -217,6 +219,7 @@ class ReplicaSyncTest {
     BlockingQueue<MetadataCommand> proposed = new LinkedBlockingQueue<>();
     ActorRef<Runnable> repairer = KIT.spawn(runner());
     CompletableFuture<RepairTask> created = new CompletableFuture<>();
+    CopyPacer pacer = new CopyPacer(1L << 30, System.nanoTime());
     RepairTask task =
         new RepairTask(
             parts(),
@@ -236,7 +239,8 @@ class ReplicaSyncTest {
                     default -> {}
                   }
                   return switch (method) {
-                    case "throttle" -> Duration.ZERO;
+                    case "pacer" -> pacer;
+                    case "throttle" -> ReplicationThrottle.UNLIMITED;
                     case "featureLevel" -> FeatureLevel.COMPACTION;
                     default -> null;
                   };

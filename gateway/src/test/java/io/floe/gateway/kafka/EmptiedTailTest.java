@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -59,8 +60,11 @@ final class EmptiedTailTest {
             .build());
   }
 
+  /// Returns once the batch is committed, which another thread does.
   private void append(ByteBuffer batch) {
-    partition.append(batch, BatchInfo.of(batch, 0), _ -> {});
+    CompletableFuture<Object> result = new CompletableFuture<>();
+    partition.append(batch, BatchInfo.of(batch, 0), result::complete);
+    result.join();
   }
 
   private String fetch(int version, long offset) throws IOException {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.Log;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerRpcException;
@@ -49,6 +50,7 @@ public final class FakeNode implements PeerRpc {
       List<Route> routes) {
     this.peers = peers;
     NodeId self = new NodeId(id);
+    LimitRefusals refusals = new LimitRefusals();
     Log log =
         stub(
             Log.class,
@@ -57,6 +59,8 @@ public final class FakeNode implements PeerRpc {
                 _ -> self,
                 "metadata",
                 _ -> metadata,
+                "refusals",
+                _ -> refusals,
                 "isLive",
                 arguments -> peers.containsKey((NodeId) arguments[0])));
     api =

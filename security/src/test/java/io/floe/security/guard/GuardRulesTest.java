@@ -539,6 +539,9 @@ class GuardRulesTest {
             "peers",
             "metrics",
             "security",
+            // The Kafka listener authorizes logger requests, like other requests for broker
+            // configs.
+            "loggers",
             "clusterTls");
   }
 

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -20,6 +21,7 @@ import javax.tools.JavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -47,6 +49,7 @@ final class ErrorProneTest {
 
   @ParameterizedTest
   @MethodSource("modules")
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void findsNothingIn(String name) throws IOException {
     Path module = ROOT.resolve(name);
     Path dependencies = module.resolve("target/checks-classpath");
@@ -66,9 +69,11 @@ final class ErrorProneTest {
     Files.writeString(
         sources.resolve("Planted.java"),
         """
+        package planted;
+
         @org.jspecify.annotations.NullMarked
         class Planted {
-          private int unused;
+          private int count;
 
           String name() {
             return null;
@@ -77,8 +82,8 @@ final class ErrorProneTest {
         """);
 
     assertThat(findings(sources, THIS_CLASS_PATH, THIS_RELEASE, true))
-        .anyMatch(finding -> finding.contains("Planted.java:3: [UnusedVariable]"))
-        .anyMatch(finding -> finding.contains("Planted.java:6: [NullAway]"));
+        .anyMatch(finding -> finding.contains("Planted.java:5: [UnusedVariable]"))
+        .anyMatch(finding -> finding.contains("Planted.java:8: [NullAway]"));
     assertThat(findings(sources, THIS_CLASS_PATH, THIS_RELEASE, false))
         .singleElement()
         .asString()
