@@ -44,8 +44,8 @@ public final class FilePool implements MaintenanceThread.Duty {
     this.disk = disk;
   }
 
-  /// Deletes the files that earlier runs left. Earlier releases also pooled files that they had
-  /// sent from.
+  /// Deletes the files that an earlier process pooled, since a socket may still refer to their
+  /// pages.
   public void deleteLeftovers() throws StoreException, IOException {
     try (Stream<Path> files = Files.list(layout.pool())) {
       for (Path file : files.toList()) {
