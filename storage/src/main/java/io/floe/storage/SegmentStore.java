@@ -101,7 +101,7 @@ public interface SegmentStore extends AutoCloseable {
   CompletionStage<Void> delete(SegmentId segment);
 
   /// Producer table that the footer of a sealed segment holds. Reads the disk on the calling
-  /// thread.
+  /// thread. A footer that stays unreadable for some seconds counts as damaged.
   CompletionStage<byte[]> producerState(SegmentId segment);
 
   /// Producer table at the base of a segment without a footer, as it was given when the segment was

@@ -26,6 +26,7 @@ import io.floe.storage.files.JournalAllocator;
 import io.floe.storage.files.MaintenanceThread;
 import io.floe.storage.files.OpenFileCache;
 import io.floe.storage.files.ReserveWatch;
+import io.floe.storage.format.ChecksummedFile;
 import io.floe.storage.format.SegmentDescriptor;
 import io.floe.storage.format.SegmentFooter;
 import io.floe.storage.format.StoreLayout;
@@ -362,7 +363,7 @@ final class FileSegmentStore implements SegmentStore {
     try {
       Path footer = layout.footer(segment);
       return CompletableFuture.completedFuture(
-          SegmentFooter.decode(Files.readAllBytes(footer), footer).producerState());
+          SegmentFooter.decode(ChecksummedFile.readWithRetries(footer), footer).producerState());
     } catch (StoreException | IOException e) {
       return CompletableFuture.failedFuture(e);
     }

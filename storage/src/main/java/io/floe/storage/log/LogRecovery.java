@@ -111,7 +111,7 @@ final class LogRecovery {
       int length = (int) files.sizeBytes(number);
       int whole = (int) AlignedMemory.roundDown(length, FrameFormat.BLOCK_BYTES);
       if (whole != length) {
-        throw damaged(number, whole, "ends there, it should have " + length + " bytes");
+        throw damaged(number, length, "ends within a block");
       }
       unreadable =
           UnreadableBlocks.readAround(

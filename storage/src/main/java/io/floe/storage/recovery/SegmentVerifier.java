@@ -460,11 +460,11 @@ final class SegmentVerifier {
       return wasMachineDown && spec.isSyncedLater();
     }
 
-    /// Records past the journal's last one may have been acknowledged, but only a bounded number:
-    /// the store syncs before it acknowledges more.
+    /// Records past the journal's last one may have been acknowledged. The unsynced ones are
+    /// limited in number. A synced group is not, so the range counts from what the file has of it.
     private void doubtWhatFollows(long end, String cause) {
-      long recorded = Math.max(end, last == null ? end : last.end());
-      inDoubt = new OffsetRange(end, recorded + SegmentTail.UNSYNCED_RECORDS_MAX);
+      long known = Math.max(Math.max(end, inDoubt.to()), last == null ? end : last.end());
+      inDoubt = new OffsetRange(end, known + SegmentTail.UNSYNCED_RECORDS_MAX);
       LOG.atWarn()
           .addKeyValue("segment", spec.id())
           .addKeyValue("offset", end)

@@ -171,6 +171,20 @@ class UnreadableFilesTest {
     }
   }
 
+  /// A writer retries any other error for ever.
+  @Test
+  @Tag("full")
+  void theProducerStateOfAFooterCountsAsDamaged() throws Exception {
+    makeUnreadable(layout.footer(SEALED));
+    try (SegmentStore store = open(disk())) {
+      assertThatThrownBy(store.producerState(SEALED).toCompletableFuture()::join)
+          .cause()
+          .isInstanceOfSatisfying(
+              StoreException.class,
+              e -> assertThat(e.category()).isEqualTo(StoreException.Category.DAMAGED));
+    }
+  }
+
   @Test
   @Tag("full")
   void aScrubReportsTheFooterAsDamage() throws Exception {

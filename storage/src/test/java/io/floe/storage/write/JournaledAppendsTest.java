@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
+import io.floe.model.batch.BatchHeader;
 import io.floe.storage.MemoryDirectory;
 import io.floe.storage.RecoveredSegment;
 import io.floe.storage.SegmentStore;
@@ -285,6 +286,30 @@ class JournaledAppendsTest {
       }
     }
     assertThat(TestLogging.logged()).contains("last frame of the tail journal");
+  }
+
+  /// Only groups that are synced later have a limit on their records.
+  @Test
+  void theDoubtAfterADamagedLastFrameCoversAllThatTheFileHasOfItsGroup() throws Exception {
+    int records = 2 * (int) SegmentTail.UNSYNCED_RECORDS_MAX;
+    ByteBuffer many = TestLog.batch(40_000, 1, 1);
+    many.putInt(BatchHeader.LAST_OFFSET_DELTA, records - 1)
+        .putInt(BatchHeader.RECORD_COUNT, records)
+        .putInt(BatchHeader.CRC, BatchHeader.computeCrc(many, 0, many.remaining()));
+    FaultyIo io = faulty();
+    try (SegmentStore store = open(io, Long.MAX_VALUE)) {
+      TestLog log = TestLog.open(store, TestLog.spec(1, 0, false));
+      log.append(TestLog.frame(0, many, TestLog.batch(5_000, 2, 1)));
+      log.awaitDurable();
+      io.cutPower();
+    }
+    changeJournal(bytes -> bytes[200] ^= 1);
+
+    try (SegmentStore store = open(FileChannelIo.create(16), Long.MAX_VALUE)) {
+      RecoveredSegment found = store.recovered().getFirst();
+      assertThat(found.endOffset()).isZero();
+      assertThat(found.inDoubt().to()).isGreaterThan(records);
+    }
   }
 
   /// A killed process leaves whole blocks, so its last frame was certainly not acknowledged.

@@ -181,6 +181,25 @@ class SpaceReserveTest {
 
   @Test
   @Tag("full")
+  void aGroupThatFindsNoSpaceForHalfAMinuteFailsTheStore() throws Exception {
+    CopyOnWriteIo io = new CopyOnWriteIo(faulty());
+    io.isFreedSpaceTaken = true;
+    try (SegmentStore store = open(() -> io)) {
+      TestLog log = withOneRecord(store);
+      assertThat(log.reserve(1_000)).isEqualTo(OpenSegment.Space.READY);
+      io.fill();
+      log.segment().append(TestLog.batch(10, 2, 1), 101);
+      io.refused.await();
+      while (log.reserve(100) != OpenSegment.Space.FAILED) {
+        Thread.sleep(100);
+      }
+      assertThat(log.awaitFailure()).hasMessageContaining("ENOSPC");
+      assertThat(log.reported()).isEqualTo(101);
+    }
+  }
+
+  @Test
+  @Tag("full")
   void anIdleStoreFreesTheReserveForTheMetadataLog() throws Exception {
     CopyOnWriteIo io = new CopyOnWriteIo(faulty());
     try (SegmentStore store = open(() -> io)) {
