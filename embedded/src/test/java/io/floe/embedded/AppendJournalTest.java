@@ -117,6 +117,16 @@ final class AppendJournalTest {
   }
 
   @Test
+  void replaysWhileOnlyTheReserveIsLeft() throws Exception {
+    store(2);
+    journal(2, 3);
+    try (SegmentStore store = SegmentStores.open(StoreSettings.of(directory), new LowSpaceIo())) {
+      assertThat(store.shortage()).isNotNull();
+      assertThat(JournalReplay.run(store, store.recovered()).getFirst().endOffset()).isEqualTo(4);
+    }
+  }
+
+  @Test
   void aBatchThatTheFileDoesNotTakeWaitsForTheStore() {
     isMapped = false;
     AppendJournal journal = create();

@@ -385,6 +385,21 @@ class EmbeddedLogTest {
   }
 
   @Test
+  void topicsCanBeDeletedWhileOnlyTheReserveIsLeft() throws Exception {
+    try (EmbeddedLog log = EmbeddedLog.open(dir)) {
+      log.topic("kept").append(bytes("x"));
+      log.topic("old").append(bytes("x"));
+    }
+    StoreSettings settings = StoreSettings.of(dir);
+    try (EmbeddedLog log =
+        EmbeddedLog.on(SegmentStores.open(settings, new LowSpaceIo()), EmbeddedSettings.DEFAULT)) {
+      assertFull(() -> log.topic("kept").append(bytes("y")));
+      log.deleteTopic("old");
+      assertThat(log.topics()).containsExactly("kept");
+    }
+  }
+
+  @Test
   void offsetsGoOnAfterAFullDiskWasEmptied() throws Exception {
     try (EmbeddedLog log = EmbeddedLog.open(dir.resolve("log"))) {
       log.topic("t").appendBatch(batch(0, 100));
