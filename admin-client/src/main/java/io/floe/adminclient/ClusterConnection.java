@@ -57,6 +57,7 @@ public final class ClusterConnection implements AutoCloseable {
     settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) callTimeout.toMillis());
     Admin admin =
         RemoteFailures.translating("connect to " + bootstrap, () -> Admin.create(settings));
+    ClientThreads.reportFailures();
     ClusterConnection connection = new ClusterConnection(common, profile, admin);
     try {
       DescribeClusterOptions options =

@@ -59,12 +59,14 @@ public final class RemoteProducer implements AutoCloseable {
     settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, timeoutMillis);
     settings.put(ProducerConfig.BATCH_SIZE_CONFIG, 128 * 1024);
     settings.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, REQUEST_BYTES_MAX);
-    return new RemoteProducer(
+    KafkaProducer<byte[], byte[]> producer =
         RemoteFailures.translating(
             "open a producer",
             () ->
                 new KafkaProducer<>(
-                    settings, new ByteArraySerializer(), new ByteArraySerializer())));
+                    settings, new ByteArraySerializer(), new ByteArraySerializer()));
+    ClientThreads.reportFailures();
+    return new RemoteProducer(producer);
   }
 
   /// Sends one record. Blocks while too much is unsent.

@@ -1,5 +1,6 @@
 package io.floe.api.metrics;
 
+import io.floe.model.ScheduledTasks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +91,7 @@ public final class Metrics implements MetricSource {
                 return thread;
               });
       executor.scheduleWithFixedDelay(
-          () -> isolate(refresh, refresh.task()),
+          ScheduledTasks.reportingFailures(() -> isolate(refresh, refresh.task())),
           0,
           refreshInterval.toNanos(),
           TimeUnit.NANOSECONDS);

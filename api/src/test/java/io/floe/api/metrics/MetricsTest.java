@@ -3,8 +3,10 @@ package io.floe.api.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -56,5 +58,21 @@ class MetricsTest {
 
     metrics.stop();
     assertThat(interrupted.get(60, TimeUnit.SECONDS)).isTrue();
+  }
+
+  @Test
+  void anErrorInATaskReachesTheUncaughtHandlerAndTheTaskRunsAgain() throws Exception {
+    BlockingQueue<Throwable> uncaught = new LinkedBlockingQueue<>();
+    Error planted = new NoClassDefFoundError("planted");
+    metrics.startRefreshing();
+    metrics.refreshInBackground(
+        "erring",
+        () -> {
+          Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> uncaught.add(e));
+          throw planted;
+        });
+
+    assertThat(uncaught.poll(60, TimeUnit.SECONDS)).isSameAs(planted);
+    assertThat(uncaught.poll(60, TimeUnit.SECONDS)).isSameAs(planted);
   }
 }

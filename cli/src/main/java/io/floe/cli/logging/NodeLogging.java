@@ -13,6 +13,7 @@ import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import io.floe.cli.process.FatalErrors;
 import io.floe.http.diagnostics.LogLevel;
 import io.floe.http.diagnostics.LogLine;
+import io.floe.model.ScheduledTasks;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -110,7 +111,8 @@ public final class NodeLogging {
     var _ =
         Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().daemon().name("floe-logging").factory())
-            .scheduleWithFixedDelay(logging::tick, 1, 1, TimeUnit.SECONDS);
+            .scheduleWithFixedDelay(
+                ScheduledTasks.reportingFailures(logging::tick), 1, 1, TimeUnit.SECONDS);
     return logging;
   }
 

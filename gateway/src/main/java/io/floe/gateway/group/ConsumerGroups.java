@@ -13,6 +13,7 @@ import io.floe.gateway.lag.LogRangeServer;
 import io.floe.gateway.walrus.GroupCursorStore;
 import io.floe.gateway.walrus.WriterSide;
 import io.floe.model.PartitionId;
+import io.floe.model.ScheduledTasks;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
@@ -177,7 +178,9 @@ public final class ConsumerGroups implements AutoCloseable {
         .withLoader(offsets)
         .withTime(time)
         .withTimer(
-            new SystemTimerReaper("floe-groups-timer-reaper", new SystemTimer("floe-groups-timer")))
+            new SystemTimerReaper(
+                "floe-groups-timer-reaper",
+                new EssentialTimer(new SystemTimer("floe-groups-timer"))))
         .withCoordinatorRuntimeMetrics(new NoRuntimeMetrics())
         .withGroupCoordinatorMetrics(
             new GroupCoordinatorMetrics(new com.yammer.metrics.core.MetricsRegistry(), metrics))
@@ -478,15 +481,16 @@ public final class ConsumerGroups implements AutoCloseable {
     try {
       var _ =
           thread.schedule(
-              () -> {
-                try {
-                  task.run();
-                } catch (RuntimeException | Error e) {
-                  LOG.atError()
-                      .setCause(e)
-                      .log("the group coordinator could not apply a metadata change");
-                }
-              },
+              ScheduledTasks.reportingFailures(
+                  () -> {
+                    try {
+                      task.run();
+                    } catch (RuntimeException e) {
+                      LOG.atError()
+                          .setCause(e)
+                          .log("the group coordinator could not apply a metadata change");
+                    }
+                  }),
               delayMillis,
               TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {

@@ -3,6 +3,7 @@ package io.floe.http.listener;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
 import io.floe.http.login.Logins;
+import io.floe.model.ScheduledTasks;
 import io.floe.security.settings.ListenerSecurity;
 import io.floe.security.tls.ReloadingTls;
 import java.io.IOException;
@@ -93,7 +94,7 @@ public final class Listener implements MetricSource, AutoCloseable {
     }
     var _ =
         listener.timer.scheduleWithFixedDelay(
-            connections::closeOverdue,
+            ScheduledTasks.reportingFailures(connections::closeOverdue),
             DEADLINE_CHECK_MILLIS,
             DEADLINE_CHECK_MILLIS,
             TimeUnit.MILLISECONDS);

@@ -9,6 +9,7 @@ import io.floe.gateway.kafka.session.FetchSessions;
 import io.floe.gateway.kafka.session.SessionFetch;
 import io.floe.gateway.network.ResponseMemory;
 import io.floe.gateway.settings.GatewaySettings;
+import io.floe.model.ScheduledTasks;
 import io.floe.model.security.Acl;
 import io.floe.model.security.QuotaKind;
 import java.security.SecureRandom;
@@ -64,7 +65,10 @@ public final class FetchRequests {
     loggedSessions = sessions.counts();
     var _ =
         timer.scheduleWithFixedDelay(
-            this::logSessions, SESSIONS_LOG_MINUTES, SESSIONS_LOG_MINUTES, TimeUnit.MINUTES);
+            ScheduledTasks.reportingFailures(this::logSessions),
+            SESSIONS_LOG_MINUTES,
+            SESSIONS_LOG_MINUTES,
+            TimeUnit.MINUTES);
     if (access.isOn()) {
       log.onMetadataChange(() -> follow(log.metadata().security().acls()));
     }
