@@ -11,14 +11,19 @@ import io.floe.consensus.metadata.core.Refusal;
 import io.floe.consensus.replication.core.StartupRecovery;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.BrokerSettingRules;
+import io.floe.model.metadata.BrokerSettings;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.TopicConfig;
+import io.floe.model.metadata.TopicConfigRules;
 import io.floe.model.metadata.WriterId;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -215,11 +220,28 @@ public final class NodeStartup {
     }
     MetadataCommand declaration = declaration(self);
     if (declaration == null) {
-      plan(store, self);
+      declared(store, self);
     } else {
       phase = new Declaring(store, self);
       effects.propose(declaration);
     }
+  }
+
+  /// Reports the defaults that stay in force although this node's configuration lacks them.
+  private void declared(Store store, NodeRecord self) {
+    Map<String, String> own = BrokerSettings.asTopicSettings(topicDefaults);
+    Map<String, String> inForce =
+        BrokerSettings.asTopicSettings(metadata.brokerSettings().fileDefaults());
+    for (TopicConfig config : TopicConfigRules.highest().all()) {
+      String name = config.name();
+      if (!own.containsKey(name) && BrokerSettingRules.keepsMoreThanBuiltIn(config, inForce)) {
+        effects.report(
+            ("floe.topic-defaults lacks %s. The cluster keeps %s from an earlier start, because"
+                    + " the built-in %s would remove records. Set the value that you want")
+                .formatted(name, config.valueIn(inForce), config.defaultValue()));
+      }
+    }
+    plan(store, self);
   }
 
   /// The last proposal got no answer in time.
@@ -265,7 +287,7 @@ public final class NodeStartup {
       case Declaring(Store store, NodeRecord self) -> {
         hasDeclared = true;
         if (refusal == null) {
-          plan(store, self);
+          declared(store, self);
         } else {
           fail(refusal.message());
         }

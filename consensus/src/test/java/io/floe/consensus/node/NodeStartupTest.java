@@ -108,6 +108,25 @@ class NodeStartupTest implements NodeStartup.Effects {
   }
 
   @Test
+  void aStartWithoutItsFileKeepsTheRetentionAndReportsThat() {
+    commit(new MetadataCommand.FoundCluster("c", FeatureLevel.CLUSTER_SETTINGS));
+    for (int process = 1; process <= 3; process++) {
+      Map<String, String> file = process == 1 ? Map.of("log.retention.hours", "720") : Map.of();
+      calls.clear();
+      startup = new NodeStartup(NodeRules.SAFE, new TreeMap<>(file), this);
+      recover("c");
+      startup.opened(node(2, process));
+      answerAll();
+
+      assertThat(state.topicDefaults()).isEqualTo(Map.of("retention.ms", "2592000000"));
+      assertThat(calls)
+          .endsWith("serve")
+          .filteredOn(call -> call.contains("lacks retention.ms. The cluster keeps 2592000000"))
+          .hasSize(file.isEmpty() ? 1 : 0);
+    }
+  }
+
+  @Test
   void reportsTopicDefaultsBelowTheirLevelAndDeclaresThemOnceItIsRaised() {
     startWithDefaults(FeatureLevel.INITIAL);
     answerAll();

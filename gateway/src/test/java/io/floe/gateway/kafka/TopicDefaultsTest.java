@@ -63,6 +63,7 @@ final class TopicDefaultsTest {
   @AfterEach
   void reset() throws Exception {
     replace(Map.of());
+    declare(Map.of("log.retention.hours", "168"));
     declare(Map.of());
   }
 

@@ -16,6 +16,12 @@ public final class BrokerSettingRules {
   public static final List<TopicConfig> PER_NODE =
       List.of(ReplicationThrottle.FOLLOWER.rate(), ReplicationThrottle.LEADER.rate());
 
+  private static final List<TopicConfig> KEEPING_TIMES =
+      List.of(
+          TopicConfigs.RETENTION_MS,
+          TopicConfigs.DELETE_RETENTION_MS,
+          TopicConfigs.MIN_COMPACTION_LAG_MS);
+
   private BrokerSettingRules() {}
 
   /// The names that can be set at run time, for the cluster or for one node.
@@ -113,6 +119,18 @@ public final class BrokerSettingRules {
     return PER_NODE.contains(config)
         ? config.normalized(value)
         : TopicConfigRules.at(level).normalized(config.name(), value);
+  }
+
+  /// Whether a topic setting has a value that keeps records which its built-in value would remove.
+  ///
+  /// @param defaults as [BrokerSettings#topicDefaults] has them
+  public static boolean keepsMoreThanBuiltIn(TopicConfig config, Map<String, String> defaults) {
+    String value = config.valueIn(defaults);
+    if (config.equals(TopicConfigs.CLEANUP_POLICY)) {
+      return !value.contains("delete");
+    }
+    return KEEPING_TIMES.contains(config)
+        && TopicConfigs.retentionLimit(value) > TopicConfigs.retentionLimit(config.defaultValue());
   }
 
   /// Why valid defaults do not suit each other, or null.

@@ -30,7 +30,9 @@ import org.pcollections.TreePMap;
 ///
 /// A topic default from configuration files changes when a node declares the value that every
 /// registered node has, so one wrong file deletes nothing. A longer retention needs no agreement:
-/// while the other nodes restart, the old one would delete what the operator wants to keep.
+/// while the other nodes restart, the old one would delete what the operator wants to keep. A
+/// default that keeps records is replaced only by an explicit value, so a missing file deletes
+/// nothing either, even on a single node.
 ///
 /// Source: `docs/adr/0044-topic-defaults.md`.
 final class BrokerSettingsDecision {
@@ -119,6 +121,10 @@ final class BrokerSettingsDecision {
             .toList();
     for (TopicConfig config : TopicConfigRules.at(state.featureLevel()).all()) {
       String value = config.valueIn(own);
+      if (BrokerSettingRules.keepsMoreThanBuiltIn(config, present)
+          && all.stream().noneMatch(each -> each.containsKey(config.name()))) {
+        continue;
+      }
       if (all.stream().map(config::valueIn).allMatch(value::equals)
           || (own.containsKey(config.name())
               && isLongerRetention(config, value, config.valueIn(present)))) {

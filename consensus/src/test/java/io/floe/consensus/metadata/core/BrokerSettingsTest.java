@@ -173,6 +173,32 @@ class BrokerSettingsTest {
     assertThat(cluster.state.brokerSettings().files()).containsOnlyKeys(new NodeId(0));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "log.retention.hours, 720, true",
+    "log.retention.ms, -1, true",
+    "log.cleanup.policy, compact, true",
+    "log.cleaner.delete.retention.ms, 86400001, true",
+    "log.cleaner.min.compaction.lag.ms, 1, true",
+    "log.retention.hours, 1, false",
+    "log.cleanup.policy, 'compact,delete', false",
+    "message.max.bytes, 2000000, false"
+  })
+  void onlyAnExplicitValueReplacesADefaultThatKeepsRecords(
+      String name, String value, boolean keepsRecords) {
+    List<Integer> nodes = List.of(0, 1, 2);
+    nodes.forEach(node -> cluster.accept(file(node, Map.of(name, value))));
+    Map<String, String> set = cluster.state.topicDefaults();
+    assertThat(set).hasSize(1);
+
+    nodes.forEach(node -> cluster.accept(file(node, Map.of())));
+    assertThat(cluster.state.topicDefaults()).isEqualTo(keepsRecords ? set : Map.of());
+
+    TopicConfig config = requireNonNull(TopicDefaultNames.named(name)).config();
+    cluster.accept(file(0, Map.of(TopicDefaultNames.brokerName(config), config.defaultValue())));
+    assertThat(cluster.topic("plain").config(config)).isEqualTo(config.defaultValue());
+  }
+
   @Test
   void refusesTheFileOfAnEarlierProcessAndAnInvalidOne() {
     DeclareTopicDefaults late = file(0, Map.of("log.retention.hours", "-1"));
