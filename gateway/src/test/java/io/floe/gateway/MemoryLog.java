@@ -4,6 +4,8 @@ import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.group.Groups;
+import io.floe.api.limits.Limit;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
@@ -44,6 +46,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A node in memory: the real metadata state machine, and partitions that keep their batches on the
@@ -52,6 +55,7 @@ public final class MemoryLog implements LogService, Log, AutoCloseable {
   public static final NodeId NODE = new NodeId(7);
 
   private final Metrics metrics = new Metrics();
+  private final LimitRefusals refusals = new LimitRefusals();
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("memory-log").factory());
   private final Map<PartitionId, MemoryPartition> partitions = new ConcurrentHashMap<>();
@@ -77,6 +81,19 @@ public final class MemoryLog implements LogService, Log, AutoCloseable {
 
   public MemoryLog(FeatureLevel level) {
     apply(new MetadataCommand.FoundCluster("test-cluster", level));
+  }
+
+  @Override
+  public LimitRefusals refusals() {
+    return refusals;
+  }
+
+  /// The limits that have refused a request.
+  public List<Limit> limitsReached() {
+    List<String> findings = refusals.findings().stream().map(each -> each.what()).toList();
+    return Stream.of(Limit.values())
+        .filter(limit -> findings.stream().anyMatch(what -> what.startsWith(limit.title() + " ")))
+        .toList();
   }
 
   public void register(NodeId node, String host, int port) {

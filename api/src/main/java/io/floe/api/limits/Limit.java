@@ -94,7 +94,11 @@ public enum Limit {
       "lower the consumer's session.timeout.ms"),
   OFFSET_METADATA_BYTES(
       setting("floe.groups.kafka.offset.metadata.max.bytes"), "commit shorter metadata"),
-  OFFSET_COMMIT_BYTES(fixed("the size of an offset commit"), "commit fewer partitions at once"),
+  GROUP_WRITE_BYTES(
+      fixed("the size of one change of a group"),
+      "commit fewer partitions at once, or use fewer members or smaller subscriptions"),
+  GROUP_UNCOMMITTED_BYTES(
+      fixed("the uncommitted changes of groups"), "look for a slow disk or replica"),
 
   TOPIC_PARTITIONS(fixed("the partitions of a topic"), "ask for fewer partitions"),
   CLUSTER_PARTITIONS(fixed("the partitions of a cluster"), "delete unused topics"),

@@ -1,11 +1,14 @@
 package io.floe.gateway.group;
 
+import io.floe.api.limits.Limit;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.PartitionLog;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.BatchValidation;
 import io.floe.model.group.LatestValues;
+import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.transaction.ProducerIdentity;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -20,6 +23,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
@@ -74,6 +78,7 @@ final class CoordinatorLeadership {
 
   private final TopicPartition name;
   private final PartitionLog log;
+  private final LimitRefusals refusals;
   private final int epoch;
   private final long producerId;
   private final long checkpointBytes;
@@ -123,6 +128,7 @@ final class CoordinatorLeadership {
   CoordinatorLeadership(
       TopicPartition name,
       PartitionLog log,
+      LimitRefusals refusals,
       int epoch,
       long producerId,
       long endOffset,
@@ -134,6 +140,7 @@ final class CoordinatorLeadership {
       Consumer<String> onEnd) {
     this.name = name;
     this.log = log;
+    this.refusals = refusals;
     this.epoch = epoch;
     this.producerId = producerId;
     this.latest = latest;
@@ -171,21 +178,42 @@ final class CoordinatorLeadership {
   /// @param guard the verification of a transactional batch
   /// @throws NotLeaderOrFollowerException when the tenure is over
   /// @throws NotEnoughReplicasException when too much waits already; nothing was taken
+  /// @throws RecordTooLargeException when the log could not replicate it; nothing was taken
   /// @throws ApiException also when a transaction's batch is not admitted; nothing was taken
   synchronized long append(MemoryRecords records, VerificationGuard guard) {
     if (isOver) {
       throw new NotLeaderOrFollowerException("this node is not the coordinator of " + name);
     }
-    if (waitingBytes > WAITING_BYTES_MAX) {
-      throw new NotEnoughReplicasException(
-          waitingBytes + " bytes of " + name + " are not committed yet");
-    }
+    requireRoom(records);
     checkpointIfDue();
     Batch batch = batch(apply(records, guard), true, NONE);
     lastBytes = batch.info().sizeBytes();
     waitingBytes += lastBytes;
     enqueue(batch);
     return runtimeOffset;
+  }
+
+  /// Kafka's runtime leaves it to the log to refuse a batch that is too large.
+  private void requireRoom(MemoryRecords records) {
+    long storedBytes = TransactionRecords.storedBytesMax(records);
+    if (storedBytes > TopicConfigs.BATCH_BYTES_MAX) {
+      throw new RecordTooLargeException(
+          report(
+              Limit.GROUP_WRITE_BYTES,
+              "a change has %d bytes, and the limit is %d"
+                  .formatted(storedBytes, TopicConfigs.BATCH_BYTES_MAX)));
+    }
+    if (waitingBytes > WAITING_BYTES_MAX) {
+      throw new NotEnoughReplicasException(
+          report(
+              Limit.GROUP_UNCOMMITTED_BYTES,
+              waitingBytes + " bytes of " + name + " are not committed yet"));
+    }
+  }
+
+  private String report(Limit limit, String cause) {
+    refusals.record(limit, cause, "a group in " + name);
+    return cause;
   }
 
   /// Applies a batch of the runtime to the live values, and returns it in the stored form.

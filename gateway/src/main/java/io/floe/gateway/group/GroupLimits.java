@@ -80,10 +80,6 @@ public final class GroupLimits {
           group);
       return true;
     }
-    if (error == Errors.INVALID_COMMIT_OFFSET_SIZE.code()) {
-      record(Limit.OFFSET_COMMIT_BYTES, "the offsets of one commit exceed 1 MiB", group);
-      return true;
-    }
     return false;
   }
 

@@ -213,6 +213,7 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
         new CoordinatorLeadership(
             name,
             as.log(),
+            log.refusals(),
             as.epoch(),
             producerId,
             end,

@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,14 @@ final class TransactionRecords {
     byte[] header =
         versioned(HEADER_BYTES).putLong(producer.id()).putShort(producer.epoch()).array();
     return new SimpleRecord(timestamp, key, value, new Header[] {new RecordHeader(HEADER, header)});
+  }
+
+  /// An upper bound of the size of one batch of the coordinator in its stored form.
+  static long storedBytesMax(MemoryRecords records) {
+    RecordBatch batch = records.firstBatch();
+    // The header, its two lengths, and one more byte for the record's length.
+    long addedBytes = batch.isTransactional() ? HEADER.length() + HEADER_BYTES + 3 : 0;
+    return records.sizeInBytes() + addedBytes * (batch.lastOffset() - batch.baseOffset() + 1);
   }
 
   static SimpleRecord marker(Outcome outcome, long timestamp) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.api.Caller;
+import io.floe.api.limits.Limit;
 import io.floe.api.log.AppendResult;
 import io.floe.gateway.MemoryLog;
 import io.floe.gateway.MemoryPartition;
@@ -13,8 +14,10 @@ import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.group.LatestValues;
 import io.floe.model.metadata.TopicNames;
+import io.floe.model.transaction.ProducerIdentity;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -383,6 +387,35 @@ final class OffsetsLogTest {
     Replayed replayed = new Replayed();
     load(offsets(1 << 20), replayed);
     assertThat(replayed.records).hasSize(501).endsWith("a=1");
+  }
+
+  @Test
+  void refusesAndReportsABatchWhileTooMuchIsUncommitted() throws Exception {
+    OffsetsLog offsets = active(1 << 30);
+    partition.holdCommits();
+    String[] large = Collections.nCopies(300, "g".repeat(30_000) + "=1").toArray(String[]::new);
+    append(offsets, large);
+    append(offsets, large);
+    assertThat(log.limitsReached()).isEmpty();
+
+    assertThatThrownBy(() -> append(offsets, "a=1")).isInstanceOf(NotEnoughReplicasException.class);
+    assertThat(log.limitsReached()).containsExactly(Limit.GROUP_UNCOMMITTED_BYTES);
+    assertThat(troubles).isEmpty();
+  }
+
+  @Test
+  void theSizeLimitCountsTheHeadersOfTransactionalOffsets() {
+    ProducerIdentity producer = new ProducerIdentity(1, (short) 0);
+    byte[] key = new byte[40];
+    byte[] value = new byte[10];
+    MemoryRecords given =
+        MemoryRecords.withTransactionalRecords(
+            Compression.NONE, 1, (short) 0, 0, new SimpleRecord(0, key, value));
+    MemoryRecords stored =
+        MemoryRecords.withRecords(
+            Compression.NONE, TransactionRecords.pending(key, value, producer, 0));
+
+    assertThat(TransactionRecords.storedBytesMax(given)).isEqualTo(stored.sizeInBytes());
   }
 
   @Test
