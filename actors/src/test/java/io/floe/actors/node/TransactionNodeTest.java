@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.api.Caller;
+import io.floe.api.limits.Limit;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.metrics.Metric;
 import io.floe.api.transaction.Transactions;
@@ -122,6 +123,27 @@ class TransactionNodeTest {
     awaitMetric(Metric.TRANSACTION_ABORTS_TOTAL, 1, "producer");
     awaitMetric(Metric.TRANSACTION_ABORTS_TOTAL, 1, "fenced");
     awaitMetric(Metric.TRANSACTION_LOAD_DURATION_SECONDS, 1);
+  }
+
+  @Test
+  @Tag("full")
+  void reportsTheLimitsOfIdsAndOfWaitingRequests() throws Exception {
+    start("floe.transactions { max-ids = 1, max-waiting-requests = 1 }");
+    PartitionId partition = new PartitionId(TestNode.createTopic(node, "t", 1, Map.of()).id(), 0);
+    ProducerIdentity a = init(node, "a", 600_000);
+    retried(() -> transactions().addPartitions(Caller.NODE, "a", a, 0, Set.of(partition)));
+
+    for (Limit limit : List.of(Limit.TRANSACTIONAL_IDS, Limit.WAITING_TRANSACTION_REQUESTS)) {
+      await(
+          () -> {
+            var _ = transactions().initProducer(Caller.NODE, "b", 600_000, null);
+            for (int i = 0; i < 10; i++) {
+              var _ = transactions().addPartitions(Caller.NODE, "a", a, 0, Set.of(partition));
+            }
+            return node.log().log().refusals().findings().stream()
+                .anyMatch(finding -> finding.what().startsWith(limit.title()));
+          });
+    }
   }
 
   @Test

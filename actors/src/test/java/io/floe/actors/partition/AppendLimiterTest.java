@@ -62,10 +62,13 @@ final class AppendLimiterTest {
   void namesTheLimitsOfTheWriter() {
     send(100).onResult().accept(Refusals.full(ID, false));
     send(100).onResult().accept(Refusals.full(ID, true));
+    String full = "10000 (open transactions per partition)";
+    send(100).onResult().accept(new AppendResult.Refused(AppendResult.Reason.NOT_VERIFIED, full));
     assertThat(limits())
         .satisfiesExactly(
             open -> assertThat(open).contains("floe.partition.inflight-bytes-max"),
-            rolling -> assertThat(rolling).contains("floe.partition.roll-queue-bytes-max"));
+            rolling -> assertThat(rolling).contains("floe.partition.roll-queue-bytes-max"),
+            gate -> assertThat(gate).contains("open transactions per partition"));
   }
 
   @Test

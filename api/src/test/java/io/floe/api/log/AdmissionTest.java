@@ -3,6 +3,9 @@ package io.floe.api.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.api.Caller;
+import io.floe.api.limits.Limit;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.model.TopicId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
@@ -198,10 +201,14 @@ final class AdmissionTest {
   void refusesToRecompressADecompressionBomb() {
     ByteBuffer bomb =
         oneValue(Compression.ZSTD, ByteBuffer.allocate(BatchReader.DECOMPRESSED_BYTES_MAX));
-    assertThat(
-            refused(admission.check(topic(stored(Compression.LZ4)), bomb), Reason.INVALID_RECORD)
-                .message())
-        .contains("decompressed size");
+    TopicRecord topic = topic(stored(Compression.LZ4));
+    var refusal = refused(admission.check(topic, bomb), Reason.INVALID_RECORD);
+    assertThat(refusal.message()).contains("decompressed size");
+
+    LimitRefusals refusals = new LimitRefusals();
+    admission.report(refusal, topic, refusals, Caller.ANONYMOUS);
+    assertThat(refusals.findings().getFirst().what())
+        .startsWith(Limit.DECOMPRESSED_BATCH_BYTES.title());
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.floe.gateway.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.api.limits.Limit;
 import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.kafka.protocol.Topology;
 import java.nio.ByteBuffer;
@@ -231,6 +232,7 @@ final class HostileRequestsTest {
       hostile.sendFrame(Utils.toArray(frame.buffer()));
       assertThat(hostile.isClosedByPeer()).isTrue();
     }
+    assertThat(fixture.log.limitsReached()).containsExactly(Limit.KAFKA_REQUEST_ITEMS);
   }
 
   @Test

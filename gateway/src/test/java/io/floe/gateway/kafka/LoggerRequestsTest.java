@@ -60,6 +60,11 @@ final class LoggerRequestsTest {
 
     assertThat(alter(SELF, false, change(OpType.DELETE, "io.floe", null))).isEqualTo(Errors.NONE);
     assertThat(loggers.levels()).containsEntry("io.floe", "INFO");
+    assertThat(node.changes)
+        .containsExactly(
+            "set-log-level io.floe=debug",
+            "set-log-level root=off",
+            "reset-log-level io.floe=default");
   }
 
   @Test

@@ -95,6 +95,9 @@ final class SecuredGateway implements AutoCloseable {
   /// What was audited: `LISTENER PRINCIPAL MECHANISM`, and for a failure `: REASON`.
   final Queue<String> audited = new ConcurrentLinkedQueue<>();
 
+  /// The changes that the listener has audited itself: `OPERATION DETAIL`.
+  final Queue<String> changes = new ConcurrentLinkedQueue<>();
+
   /// The node's own, unless a test replaces them.
   volatile Quotas quotas;
 
@@ -170,6 +173,7 @@ final class SecuredGateway implements AutoCloseable {
           public void change(
               Caller caller, String operation, Resource resource, boolean isDone, String detail) {
             real.audit().change(caller, operation, resource, isDone, detail);
+            changes.add(operation + " " + detail);
           }
         };
     Quotas replaceable = replaceable(Quotas.class, () -> quotas);

@@ -5,6 +5,7 @@ import static io.floe.gateway.kafka.SecuredGateway.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.Caller;
+import io.floe.api.limits.Limit;
 import io.floe.api.security.Quotas;
 import io.floe.model.security.QuotaKind;
 import java.io.IOException;
@@ -247,5 +248,6 @@ final class ThrottlingTest {
       assertThat(refused.isClosedByPeer()).isTrue();
     }
     assertThat(charged).containsExactly(1L, 1L);
+    assertThat(node.log.limitsReached()).contains(Limit.CONNECTION_RATE);
   }
 }

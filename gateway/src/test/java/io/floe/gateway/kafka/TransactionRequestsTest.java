@@ -6,6 +6,7 @@ import static io.floe.gateway.kafka.AuthorizingGateway.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.floe.api.limits.Limit;
 import io.floe.api.transaction.TransactionalWrite;
 import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.MemoryPartition;
@@ -324,6 +325,7 @@ final class TransactionRequestsTest {
     var many = TransactionBodies.abortMarker("t");
     many.markers().getFirst().topics().getFirst().setPartitionIndexes(Collections.nCopies(101, 0));
     assertThat(error(2, many)).isEqualTo(Errors.INVALID_REQUEST);
+    assertThat(fixture.log.limitsReached()).contains(Limit.KAFKA_REQUEST_ITEMS);
     fixture.groups.ensureTopic().get();
     assertThat(error(2, TransactionBodies.abortMarker(TopicNames.GROUP_OFFSETS)))
         .isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);

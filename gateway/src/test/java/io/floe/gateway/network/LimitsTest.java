@@ -2,6 +2,7 @@ package io.floe.gateway.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.api.limits.Limit;
 import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.kafka.RawClient;
 import java.io.IOException;
@@ -46,6 +47,7 @@ final class LimitsTest {
           RawClient third = new RawClient(fixture.port())) {
         assertServes(second);
         assertThat(third.isClosedByPeer()).isTrue();
+        assertThat(fixture.log.limitsReached()).containsExactly(Limit.KAFKA_CONNECTIONS);
       }
       assertServes(first);
       await(() -> fixture.gateway.connections() == 1);

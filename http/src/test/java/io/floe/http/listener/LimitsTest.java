@@ -3,8 +3,10 @@ package io.floe.http.listener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.floe.api.limits.Limit;
 import io.floe.api.metrics.Metric;
 import io.floe.http.testing.Eventually;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,6 +71,7 @@ final class LimitsTest {
       assertThat(http.metric(Metric.BUFFER_USED_BYTES, "http-requests")).isEqualTo(1000);
       RawConnection second = http.connect().request("POST /v1/x", "Content-Length: 1000");
       assertThat(second.send(body).reply().problem(503)).contains("floe.http.request-memory");
+      assertThat(http.hasReported(Limit.HTTP_REQUEST_MEMORY)).isTrue();
 
       http.release.complete(true);
       assertThat(first.reply().status()).isEqualTo(200);
@@ -114,9 +117,23 @@ final class LimitsTest {
           .isEqualTo(44 - 16);
       assertThat(http.metric(Metric.REQUESTS_TOTAL, "http", "GET /livez", "none")).isEqualTo(40);
       assertThat(http.metric(Metric.REQUESTS_TOTAL, "http", "api", "503")).isEqualTo(1);
+      assertThat(List.of(Limit.HTTP_REQUESTS, Limit.HTTP_CONNECTIONS)).allMatch(http::hasReported);
 
       http.release.complete(true);
       assertThat(busy.reply().status()).isEqualTo(200);
+    }
+  }
+
+  @Test
+  void boundsConcurrentScrapes() throws Exception {
+    try (ListenerFixture http = new ListenerFixture("")) {
+      for (int i = 0; i < Limits.SCRAPES_MAX; i++) {
+        http.connect().request("GET /metrics", "Accept: wait");
+        http.waiting.acquire();
+      }
+      assertThat(http.ask("GET /metrics").problem(503)).contains("scrapes are in progress");
+      assertThat(http.hasReported(Limit.HTTP_SCRAPES)).isTrue();
+      http.release.complete(true);
     }
   }
 

@@ -3,6 +3,8 @@ package io.floe.http.listener;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.limits.Limit;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.http.HttpSettings;
@@ -25,13 +27,15 @@ import java.util.concurrent.Semaphore;
 
 /// A listener on loopback whose API describes the request that it got.
 final class ListenerFixture implements Endpoints, AutoCloseable {
-  /// Gains a permit for each request that has reached `/v1/wait`.
+  /// Gains a permit for each request that has reached `/v1/wait`, and each scrape that accepts
+  /// `wait`.
   final Semaphore waiting = new Semaphore(0);
 
   /// Lets the requests to `/v1/wait` return.
   final CompletableFuture<Boolean> release = new CompletableFuture<>();
 
   final Listener listener;
+  private final LimitRefusals refusals = new LimitRefusals();
   private final int port;
   private final List<RawConnection> connections = new ArrayList<>();
 
@@ -80,6 +84,16 @@ final class ListenerFixture implements Endpoints, AutoCloseable {
     return values.get(List.of(wanted, List.of(wantedLabels)));
   }
 
+  /// Whether the limit has refused a request.
+  boolean hasReported(Limit limit) {
+    return refusals.findings().stream().anyMatch(each -> each.what().startsWith(limit.title()));
+  }
+
+  @Override
+  public LimitRefusals refusals() {
+    return refusals;
+  }
+
   @Override
   public LogService node() {
     return null;
@@ -97,6 +111,10 @@ final class ListenerFixture implements Endpoints, AutoCloseable {
 
   @Override
   public ApiResponse metrics(Caller caller, String accept) {
+    if ("wait".equals(accept)) {
+      waiting.release();
+      release.join();
+    }
     return text("metric 1\n".repeat(1000));
   }
 

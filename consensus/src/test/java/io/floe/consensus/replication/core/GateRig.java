@@ -32,6 +32,9 @@ final class GateRig implements WriterEffects, TransactionEffects {
   private final List<String> lines = new ArrayList<>();
   private long nextOwnToken = 900;
 
+  /// Of the last batch that was not verified.
+  String notVerifiedReason = "";
+
   GateRig(WriterSettings settings) {
     this.settings = settings;
     writer = new WriterCore(segment(1, 0), new ProducerState(), settings, WriterTrace.NONE);
@@ -137,6 +140,7 @@ final class GateRig implements WriterEffects, TransactionEffects {
   @Override
   public void notVerified(long token, TransactionError error, String reason) {
     lines.add("refused " + token + " " + error);
+    notVerifiedReason = reason;
   }
 
   @Override

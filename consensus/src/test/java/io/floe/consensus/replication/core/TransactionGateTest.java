@@ -379,6 +379,7 @@ class TransactionGateTest {
       rig.sync();
     }
     assertThat(batch(2, 8, 0, 0, true)).containsExactly("refused 2 CONCURRENT_TRANSACTIONS");
+    assertThat(rig.notVerifiedReason).endsWith(" (open transactions per partition)");
     assertThat(tv1(3, 0, 1)).containsExactly("write 3 at 10000");
     marker(4, 0, 5);
     assertThat(batch(5, 8, 0, 0, true)).containsExactly("held 5", "verify epoch 0");

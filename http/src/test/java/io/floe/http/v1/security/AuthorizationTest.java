@@ -4,6 +4,7 @@ import static io.floe.http.v1.security.SecuredCluster.SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.floe.api.limits.Limit;
 import io.floe.http.testing.Client;
 import io.floe.http.testing.Eventually;
 import io.floe.model.metadata.MetadataState;
@@ -226,6 +227,8 @@ final class AuthorizationTest {
     Client.Reply refused = user.send("POST", records, record);
     assertThat(refused.json(429).get("detail").asText()).contains("producer_byte_rate");
     assertThat(Long.parseLong(refused.header("Retry-After"))).isPositive();
+    assertThat(cluster.nodes.node(1).log().refusals().findings())
+        .anyMatch(finding -> finding.what().startsWith(Limit.HTTP_QUOTA.title()));
 
     Client slow = user.with("Floe-Client-Id", "slow");
     slow.get(records).json(200);
