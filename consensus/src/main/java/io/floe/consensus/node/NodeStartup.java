@@ -302,10 +302,12 @@ public final class NodeStartup {
         }
       }
       case Serving _ -> {
-        hasDeclared |= proposedLate instanceof DeclareTopicDefaults;
+        boolean wasDeclaration = proposedLate instanceof DeclareTopicDefaults;
         proposedLate = null;
+        // After a refusal, such as by a full metadata log, the next entry retries.
         if (refusal == null) {
-          followLevel(); // Otherwise the next entry retries.
+          hasDeclared |= wasDeclaration;
+          followLevel();
         }
       }
       case Recovering _, Opening _, Stopped _ -> {}

@@ -10,6 +10,7 @@ import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.MetadataSnapshot;
+import io.floe.consensus.metadata.core.Refusal;
 import io.floe.consensus.replication.core.StartupRecovery;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
@@ -137,6 +138,20 @@ class NodeStartupTest implements NodeStartup.Effects {
     startup.answered(commit(proposed.remove()));
     assertThat(proposed.remove()).isInstanceOf(MetadataCommand.DeclareTopicDefaults.class);
     startup.unanswered("timeout");
+    answerAll();
+    assertThat(state.topicDefaults()).isEqualTo(Map.of("retention.ms", "3600000"));
+  }
+
+  @Test
+  void declaresItsTopicDefaultsAgainIfTheMetadataLogHadNoSpace() {
+    startWithDefaults(FeatureLevel.COMPACTION);
+    answerAll();
+    commit(MetadataCommand.RaiseFeatureLevel.supportedByAll(state, FeatureLevel.HIGHEST));
+    proposed.remove();
+    startup.answered(new Decision.Refused(new Refusal(Refusal.Reason.NOT_STORED, "full")));
+    assertThat(proposed).as("before the log accepts entries again").isEmpty();
+
+    startup.applied(state);
     answerAll();
     assertThat(state.topicDefaults()).isEqualTo(Map.of("retention.ms", "3600000"));
   }
