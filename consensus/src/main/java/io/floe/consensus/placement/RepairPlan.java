@@ -30,7 +30,7 @@ public record RepairPlan(List<RepairJob> copies, List<Removal> removals, List<Ro
   ///   go
   public record Removal(NodeId proposer, ReplaceReplica command, boolean isSurplus) {}
 
-  /// Bounds, so that repair leaves room for work.
+  /// Bounds, so that repair leaves room for work. Throttled jobs are counted separately.
   ///
   /// @param copiesPerTarget jobs that one node is given at a time
   /// @param copiesPerSource jobs that read first from one node

@@ -11,13 +11,16 @@ import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaAssignment;
 import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.ReplicationThrottle;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -43,6 +46,34 @@ final class RepairPlanner {
   private final List<RepairJob> copies = new ArrayList<>();
   private final List<RepairPlan.Removal> removals = new ArrayList<>();
   private final List<RollWanted> rolls = new ArrayList<>();
+
+  /// A partition's segments mostly share a route, and the lists of throttled replicas can be long.
+  private final Map<Route, Boolean> throttledRoutes = new HashMap<>();
+
+  private record Route(PartitionId partition, List<NodeId> sources, NodeId target) {}
+
+  /// Counts jobs against the bounds.
+  private final class Places {
+    private final TreeMap<NodeId, Integer> byTarget = new TreeMap<>();
+    private final TreeMap<NodeId, Integer> bySource = new TreeMap<>();
+
+    /// Returns the job's least busy source, or null if the job exceeds a bound.
+    @Nullable ReplicaId take(RepairJob job) {
+      ReplicaId source =
+          job.sources().stream()
+              .filter(
+                  replica -> bySource.getOrDefault(replica.node(), 0) < bounds.copiesPerSource())
+              .min(Comparator.comparingInt(replica -> bySource.getOrDefault(replica.node(), 0)))
+              .orElse(null);
+      NodeId target = job.target().node();
+      if (source == null || byTarget.getOrDefault(target, 0) >= bounds.copiesPerTarget()) {
+        return null;
+      }
+      byTarget.merge(target, 1, Integer::sum);
+      bySource.merge(source.node(), 1, Integer::sum);
+      return source;
+    }
+  }
 
   RepairPlanner(
       LivenessView livenessView,
@@ -106,10 +137,29 @@ final class RepairPlanner {
       return;
     }
     if (staying.size() < wish) {
-      copy(id, assignment, segment, sealed, staying, isIdle);
+      copy(id, assignment, segment, sealed, staying, chosenLast(id, assignment, sealed));
     } else {
       remove(id, segment, sealed, staying, wish);
     }
+  }
+
+  /// The idle targets. One that a throttle slows keeps its part in a reassignment: another node
+  /// would be outside the follower throttle, and would discard what has been copied.
+  private Predicate<NodeId> chosenLast(
+      PartitionId id, ReplicaAssignment assignment, SegmentState.Sealed sealed) {
+    return node ->
+        isIdle.test(node)
+            && !(assignment.isReassigning() && isThrottled(id, sealed.replicas(), node));
+  }
+
+  private boolean isThrottled(PartitionId id, List<ReplicaId> sources, NodeId target) {
+    TopicRecord topic = metadata.topic(id.topic());
+    if (topic == null || !ReplicationThrottle.isUsedBy(topic)) {
+      return false;
+    }
+    return throttledRoutes.computeIfAbsent(
+        new Route(id, sources.stream().map(ReplicaId::node).sorted().toList(), target),
+        route -> ReplicationThrottle.limits(metadata, id, route.sources(), target));
   }
 
   /// Replaces a replica on a node that is not preferred, one that is down first.
@@ -124,10 +174,11 @@ final class RepairPlanner {
             .min(Comparator.comparing(livenessView::isGood))
             .orElse(null);
     if (remove != null) {
+      Predicate<NodeId> isLast = chosenLast(id, assignment, sealed);
       targets(sealed)
           .filter(node -> assignment.prefers(node.id()))
           .min(
-              Comparator.<NodeRecord, Boolean>comparing(node -> isIdle.test(node.id()))
+              Comparator.<NodeRecord, Boolean>comparing(node -> isLast.test(node.id()))
                   .thenComparingInt(node -> assignment.rank(node.id())))
           .ifPresent(
               target -> addJob(id, segment, sealed, remove, target, RepairJob.Reason.ASSIGNMENT));
@@ -433,20 +484,14 @@ final class RepairPlanner {
             .thenComparingInt(RepairJob::goodCopies)
             .thenComparing(job -> job.reason())
             .thenComparing(RepairJob::segment));
-    TreeMap<NodeId, Integer> byTarget = new TreeMap<>();
-    TreeMap<NodeId, Integer> bySource = new TreeMap<>();
+    // Throttled jobs can wait for hours, so they have bounds of their own.
+    Places throttled = new Places();
+    Places others = new Places();
     List<RepairJob> bounded = new ArrayList<>();
     for (RepairJob job : copies) {
-      ReplicaId source =
-          job.sources().stream()
-              .filter(
-                  replica -> bySource.getOrDefault(replica.node(), 0) < bounds.copiesPerSource())
-              .min(Comparator.comparingInt(replica -> bySource.getOrDefault(replica.node(), 0)))
-              .orElse(null);
-      NodeId target = job.target().node();
-      if (source != null && byTarget.getOrDefault(target, 0) < bounds.copiesPerTarget()) {
-        byTarget.merge(target, 1, Integer::sum);
-        bySource.merge(source.node(), 1, Integer::sum);
+      boolean isThrottled = isThrottled(job.partition(), job.sources(), job.target().node());
+      ReplicaId source = (isThrottled ? throttled : others).take(job);
+      if (source != null) {
         bounded.add(withFirst(job, source));
       }
     }

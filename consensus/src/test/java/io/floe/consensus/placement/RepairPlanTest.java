@@ -4,20 +4,26 @@ import static io.floe.consensus.placement.PlacementCluster.node;
 import static io.floe.consensus.placement.PlacementCluster.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpen;
 import io.floe.consensus.metadata.core.MetadataCommand.SetDraining;
 import io.floe.consensus.metadata.core.MetadataCommand.UnregisterNode;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.ReplicationThrottle;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class RepairPlanTest {
   private static final PartitionId P = partition(1, 0);
@@ -202,6 +208,63 @@ class RepairPlanTest {
       targets.copied(job.target().node(), nowNanos);
       assertThat(targets.tick(nowNanos)).isFalse();
     }
+  }
+
+  private static void throttleAllNodes(PlacementCluster cluster, ReplicationThrottle side) {
+    cluster.apply(
+        MetadataCommand.RaiseFeatureLevel.supportedByAll(cluster.state, FeatureLevel.HIGHEST));
+    cluster.apply(
+        new MetadataCommand.AlterBrokerSettings(
+            null, List.of(new MetadataCommand.ConfigChange(side.rate().name(), "1000"))));
+    cluster.apply(
+        new MetadataCommand.AlterTopicConfigs(
+            P.topic(),
+            -1,
+            List.of(new MetadataCommand.ConfigChange(side.replicas().name(), "*")),
+            null));
+  }
+
+  /// One throttled segment can take longer than a node may go without completing a repair.
+  @ParameterizedTest
+  @EnumSource
+  void aThrottledReassignmentKeepsItsTarget(ReplicationThrottle side) {
+    PlacementCluster cluster = sealed(5);
+    throttleAllNodes(cluster, side);
+    List<NodeId> four = List.of(node(0), node(1), node(2), node(3));
+    cluster.apply(new MetadataCommand.AssignReplicas(P.topic(), new TreeMap<>(Map.of(0, four)), 4));
+    RepairPlan later = RepairPlan.plan(cluster.livenessView(), WIDE, _ -> false, node(3)::equals);
+    assertThat(only(later).target().node()).isEqualTo(node(3));
+  }
+
+  /// A throttle may stay set for ever, and the idle node may be short of space.
+  @Test
+  void aThrottledRepairOfALostReplicaLeavesAnIdleTarget() {
+    PlacementCluster cluster = sealed(5);
+    cluster.stop(2);
+    cluster.gone.add(node(2));
+    throttleAllNodes(cluster, ReplicationThrottle.FOLLOWER);
+    NodeId idle = only(plan(cluster)).target().node();
+    RepairPlan later = RepairPlan.plan(cluster.livenessView(), WIDE, _ -> false, idle::equals);
+    assertThat(only(later).target().node()).isNotEqualTo(idle);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void throttledCopiesDoNotUseUpTheBoundsOfOtherRepairs(ReplicationThrottle side) {
+    PlacementCluster cluster = sealed(4);
+    PartitionId other = partition(2, 0);
+    cluster.stop(3);
+    cluster.roll(P, 10);
+    cluster.topic(2, 1, 3);
+    cluster.roll(other, 10);
+    cluster.live.add(node(3));
+    cluster.stop(2);
+    cluster.gone.add(node(2));
+    throttleAllNodes(cluster, side);
+    RepairPlan.Bounds one = new RepairPlan.Bounds(1, 1, 1, 1);
+    assertThat(RepairPlan.plan(cluster.livenessView(), one, _ -> false).copies())
+        .extracting(RepairJob::partition)
+        .containsExactly(P, other);
   }
 
   /// Copies would go round in the other rack for ever.
