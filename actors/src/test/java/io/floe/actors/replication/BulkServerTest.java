@@ -1,19 +1,35 @@
 package io.floe.actors.replication;
 
+import static io.floe.actors.replication.ReplicationRig.SELF;
+import static io.floe.actors.replication.ReplicationRig.after;
+import static io.floe.actors.replication.ReplicationRig.fake;
+import static io.floe.actors.replication.ReplicationRig.sealedOn;
+import static io.floe.model.metadata.ReplicationThrottle.LEADER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.replication.message.ReplicationMessage;
+import io.floe.consensus.replication.message.ReplicationMessage.FetchRefused;
+import io.floe.model.LogSlice;
 import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
+import io.floe.storage.SegmentReads;
 import io.floe.storage.SegmentStore;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class BulkServerTest {
   private static final NodeId PEER = new NodeId(2);
@@ -68,6 +84,68 @@ class BulkServerTest {
       }
     }
     assertThat(asked).hasSize(1_000).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aSourceOverItsLeaderThrottleRefusesRepairsAndServesReaders(@TempDir Path dir)
+      throws Exception {
+    TopicId topic = new TopicId(UUID.randomUUID());
+    MetadataState state = throttled(sealedOn(SELF, topic, 1, 1), topic);
+    SegmentId sealed = state.partition(new PartitionId(topic, 0)).chain().getFirst().id();
+    LogSlice batches =
+        fake(
+            LogSlice.class,
+            (method, _) ->
+                switch (method) {
+                  case "nextOffset" -> 5L;
+                  case "sizeBytes" -> 1_000;
+                  case "asBuffer" -> ByteBuffer.allocate(1_000);
+                  case "asBuffers" -> new ByteBuffer[] {ByteBuffer.allocate(1_000)};
+                  default -> null;
+                });
+    SegmentReads reads = fake(SegmentReads.class, (_, _) -> batches);
+    SegmentStore store =
+        fake(SegmentStore.class, (method, _) -> method.equals("reads") ? reads : null);
+    try (ScriptedPeer target = new ScriptedPeer(dir)) {
+      BulkServer server =
+          new BulkServer(
+              store,
+              target.testedPlane(),
+              new ReadableEnds(),
+              Runnable::run,
+              _ -> {},
+              SELF.id(),
+              () -> state);
+      target
+          .testedPlane()
+          .owner(
+              fake(
+                  DataPlane.Owner.class,
+                  (method, arguments) -> {
+                    if (method.equals("onFetch")) {
+                      server.serve(PEER, (ReplicationMessage.OfSegment) arguments[1]);
+                    }
+                    return null;
+                  }));
+      target.watch(sealed);
+      assertThat(target.fetch(sealed, true)).isInstanceOf(ReplicationMessage.Fetched.class);
+      assertThat(target.fetch(sealed, true))
+          .isInstanceOfSatisfying(
+              FetchRefused.class,
+              refused -> assertThat(refused.reason()).isEqualTo(FetchRefused.Reason.BUSY));
+      assertThat(target.fetch(sealed, false)).isInstanceOf(ReplicationMessage.Fetched.class);
+    }
+  }
+
+  /// Nodes may send one byte of the topic a second.
+  private static MetadataState throttled(MetadataState before, TopicId topic) {
+    MetadataState state =
+        after(
+            before, MetadataCommand.RaiseFeatureLevel.supportedByAll(before, FeatureLevel.HIGHEST));
+    var rate = new MetadataCommand.ConfigChange(LEADER.rate().name(), "1");
+    var all = new MetadataCommand.ConfigChange(LEADER.replicas().name(), "*");
+    state = after(state, new MetadataCommand.AlterBrokerSettings(null, List.of(rate)));
+    return after(state, new MetadataCommand.AlterTopicConfigs(topic, -1, List.of(all), null));
   }
 
   private static SegmentStore storeThatNotes(List<SegmentId> asked) {

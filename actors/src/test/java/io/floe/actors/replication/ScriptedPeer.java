@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -85,6 +86,22 @@ public final class ScriptedPeer implements AutoCloseable {
   /// Everything travels on one lane, so the tested node receives it in the order of the calls.
   void send(ReplicationMessage message, ByteBuffer... bytes) {
     assertThat(peer.offer(SELF.id(), StreamKind.ACKS, message, bytes)).isEqualTo(Offer.SENT);
+  }
+
+  /// Fetches from the start of the watched segment, and returns the tested node's response.
+  @Nullable ReplicationMessage fetch(SegmentId segment, boolean isRecovery) throws Exception {
+    CompletableFuture<@Nullable ReplicationMessage> response = new CompletableFuture<>();
+    peer.fetch(
+        SELF.id(),
+        id -> new ReplicationMessage.Fetch(id, segment, 0, Long.MAX_VALUE, 1 << 20, isRecovery),
+        TIMEOUT,
+        (message, bytes) -> {
+          if (bytes != null) {
+            bytes.release();
+          }
+          response.complete(message);
+        });
+    return response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   /// Returns the next message of a type, skipping others.

@@ -3,17 +3,23 @@ package io.floe.consensus.node;
 import static io.floe.consensus.placement.PlacementCluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.placement.DeprioritizedNodes;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.PlacementCluster;
+import io.floe.consensus.replication.message.OffsetRange;
 import io.floe.consensus.replication.message.ReplicationMessage;
+import io.floe.consensus.replication.message.ReplicationMessage.RecoverFailed;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.SegmentRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +28,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// When a follower of a segment with three replicas begins a seal.
+/// When a follower of a segment with three replicas begins a seal, and when it may end one.
 class SealCoordinatorTest {
   private static final PartitionId PARTITION = PlacementCluster.partition(1, 0);
   private static final Set<NodeId> ALL = Set.of(node(0), node(1), node(2));
@@ -143,5 +149,51 @@ class SealCoordinatorTest {
     raiseLevel();
     pass(13);
     assertThat(proposed).singleElement().isInstanceOf(MetadataCommand.BeginSeals.class);
+  }
+
+  @Test
+  void aBlockedSealOmitsTheDamagedReplicaOnceTheFeatureLevelRises() {
+    SegmentRecord open = cluster.last(PARTITION);
+    ReplicaId intact = open.replicas().get(0);
+    ReplicaId damaged = open.replicas().get(1);
+    step(new SealEvent.Session(open.replicas().get(2).node(), false));
+    step(new SealEvent.WriterEnded(PARTITION, open.id()));
+    var begun = (Decision.Accepted) MetadataMachine.decide(metadata(), proposed.getFirst());
+    cluster.apply(proposed.removeFirst());
+    step(new SealEvent.Applied(metadata(), begun.events()));
+    report(intact, 5, List.of());
+    report(damaged, 0, List.of(new OffsetRange(0, 5)));
+    step(
+        new SealEvent.FromPeer(
+            damaged.node(),
+            new RecoverFailed(
+                open.id(),
+                damaged.incarnation(),
+                1,
+                intact.node(),
+                RecoverFailed.Reason.NEEDS_COPY)));
+    pass(60);
+    assertThat(proposed).isEmpty();
+
+    raiseLevel();
+    cluster.apply(proposed.getFirst());
+    assertThat(metadata().partition(PARTITION).chain().getFirst().holders())
+        .containsExactly(intact);
+  }
+
+  private void report(ReplicaId from, long endOffset, List<OffsetRange> damaged) {
+    step(
+        new SealEvent.FromPeer(
+            from.node(),
+            new ReplicationMessage.FenceReport(
+                cluster.last(PARTITION).id(),
+                from.incarnation(),
+                1,
+                endOffset,
+                7,
+                5,
+                damaged,
+                List.of(),
+                0)));
   }
 }
