@@ -265,8 +265,8 @@ final class FollowerLink implements FollowerEffects {
   }
 
   @Override
-  public void rejoined(long endOffset) {
-    toWriter.accept(new WriterEvent.ReplicaRejoined(record.id(), index, endOffset));
+  public void rejoined(long endOffset, long doubtEnd) {
+    toWriter.accept(new WriterEvent.ReplicaRejoined(record.id(), index, endOffset, doubtEnd));
   }
 
   @Override

@@ -1,10 +1,12 @@
 package io.floe.actors.replication;
 
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.WriterId;
 import io.floe.storage.SegmentStore;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// What all copies of this node share.
 ///
@@ -23,6 +25,7 @@ record ReplicaShared(
     Finishing finishing,
     ReadableEnds readable,
     Executor mayBlock,
+    Supplier<FeatureLevel> featureLevel,
     Consumer<Throwable> onFatal) {
 
   long life() {

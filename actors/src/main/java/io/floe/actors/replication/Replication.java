@@ -131,6 +131,7 @@ public final class Replication {
             parts.finishing(),
             readable,
             parts.mayBlock(),
+            () -> metadata.get().featureLevel(),
             parts.onFatal());
     seals =
         spawner.spawn(

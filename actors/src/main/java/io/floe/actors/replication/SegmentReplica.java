@@ -530,7 +530,11 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
 
     @Override
     public void send(NodeId to, ReplicationMessage message) {
-      shared.plane().send(to, message);
+      ReplicationMessage readable =
+          message instanceof ReplicationMessage.Status status
+              ? status.readableAt(shared.featureLevel().get())
+              : message;
+      shared.plane().send(to, readable);
     }
 
     @Override

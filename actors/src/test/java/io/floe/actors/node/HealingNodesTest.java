@@ -18,12 +18,16 @@ import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
+import io.floe.storage.OffsetRange;
+import io.floe.storage.format.StoreLayout;
+import io.floe.storage.format.StoreMarks;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -259,6 +263,32 @@ class HealingNodesTest {
         .as("the repair added the second replica")
         .isEqualTo(1);
     assertThat(TestNode.recordsOf(eventually(() -> cluster.leader(partition)), 0)).hasSize(61);
+  }
+
+  /// The mark is the one that a torn last frame of the tail journal leaves.
+  @Test
+  @Tag("full")
+  void segmentIsRolledForAFollowerInDoubt() throws Exception {
+    cluster = ThreeNodes.start(dir, QUIET);
+    cluster.awaitFormed();
+    PartitionId partition = cluster.createReplicated("t", 3, Map.of());
+    cluster.append(partition, 7, 0, "a");
+    SegmentRecord open = cluster.last(partition);
+    int writer = open.writer().node().value();
+    int follower = ThreeNodes.othersThan(writer).getFirst();
+    eventually(() -> cluster.copy(follower, open.id()));
+
+    cluster.stop(follower);
+    var doubt = new StoreMarks.Marks(new OffsetRange(1, 1 << 20), List.of());
+    Files.write(
+        new StoreLayout(cluster.dataDir(follower).resolve("store")).marks(),
+        new StoreMarks(new TreeMap<>(Map.of(open.id(), doubt))).encode());
+    cluster.append(partition, 7, 1, "b");
+    cluster.restart(follower, QUIET);
+
+    assertThat(cluster.firstSealed(partition, 3).id()).isEqualTo(open.id());
+    assertThat(cluster.last(partition).epoch()).as("a roll").isEqualTo(open.epoch());
+    assertThat(cluster.append(partition, 7, 2, "c")).isEqualTo(2);
   }
 
   /// A reader meets damage that a verification marked before it is repaired: it gets the records of

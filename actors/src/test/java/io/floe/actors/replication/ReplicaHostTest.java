@@ -76,6 +76,7 @@ class ReplicaHostTest {
                 finishing,
                 new ReadableEnds(),
                 Runnable::run,
+                state::featureLevel,
                 cause -> done.add("fatal " + cause)),
             fake(
                 ReplicaHost.Node.class,

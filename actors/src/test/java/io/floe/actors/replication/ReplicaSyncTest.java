@@ -13,6 +13,8 @@ import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.replication.core.repair.CopyPacer;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.Disposition;
+import io.floe.consensus.replication.core.replica.ReplicaStart;
+import io.floe.consensus.replication.message.OffsetRange;
 import io.floe.consensus.replication.message.ReplicationMessage.Acks;
 import io.floe.consensus.replication.message.ReplicationMessage.Append;
 import io.floe.consensus.replication.message.ReplicationMessage.AskStatus;
@@ -60,6 +62,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -109,6 +112,7 @@ class ReplicaSyncTest {
   private final long digest =
       BatchRun.verify(batch, 0, EPOCH, ChainDigest.start(id.value())).digest();
   private final TestProbe<ReplicaHost.Command> host = KIT.createTestProbe();
+  private final AtomicReference<FeatureLevel> level = new AtomicReference<>(FeatureLevel.HIGHEST);
 
   @BeforeAll
   static void start() throws Exception {
@@ -142,6 +146,19 @@ class ReplicaSyncTest {
     peer.close();
     disk.close();
     store.close();
+  }
+
+  /// An older writer would drop the whole status, and never use this follower.
+  @Test
+  void doubtIsReportedOnlyFromFeatureLevel6() throws Exception {
+    level.set(FeatureLevel.COMPACTION);
+    List<OffsetRange> doubt = List.of(new OffsetRange(0, 99));
+    replica(
+        new ReplicaStart(true, true, 0, ChainDigest.start(id.value()), 99, List.of(), doubt, 0),
+        false);
+    assertThat(peer.next(Status.class).doubtEnd()).isZero();
+    level.set(FeatureLevel.CLUSTER_SETTINGS);
+    assertThat(status().doubtEnd()).isEqualTo(99);
   }
 
   @Test
@@ -295,6 +312,11 @@ class ReplicaSyncTest {
 
   /// Starts the replica with what the store holds, and waits until it hears the other node.
   private ActorRef<ReplicaCommand> replica(boolean isWriterHere) throws InterruptedException {
+    return replica(Starts.of(segment, store.status(id)), isWriterHere);
+  }
+
+  private ActorRef<ReplicaCommand> replica(ReplicaStart start, boolean isWriterHere)
+      throws InterruptedException {
     ReplicaShared shared =
         new ReplicaShared(
             store,
@@ -305,16 +327,11 @@ class ReplicaSyncTest {
             footers,
             new ReadableEnds(),
             ForkJoinPool.commonPool(),
+            level::get,
             FATAL::add);
     ActorRef<ReplicaCommand> replica =
         KIT.spawn(
-            SegmentReplica.create(
-                shared,
-                host.getRef(),
-                segment,
-                Starts.of(segment, store.status(id)),
-                false,
-                isWriterHere));
+            SegmentReplica.create(shared, host.getRef(), segment, start, false, isWriterHere));
     replica.tell(new ReplicaCommand.Event(new ReplicaEvent.Opened()));
     // The first round ends behind OPENED, the second behind the preparation that it starts.
     Semaphore done = new Semaphore(0);

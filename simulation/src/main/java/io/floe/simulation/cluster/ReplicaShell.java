@@ -189,7 +189,11 @@ final class ReplicaShell implements ReplicaEffects {
       case ReplicationMessage.Nack nack -> world.count(ClusterFault.NACK);
       default -> {}
     }
-    node.send(to.value(), message, Payload.NONE);
+    ReplicationMessage readable =
+        message instanceof ReplicationMessage.Status status
+            ? status.readableAt(node.metadata().featureLevel())
+            : message;
+    node.send(to.value(), readable, Payload.NONE);
   }
 
   private void checkReport(ReplicationMessage.FenceReport report) {

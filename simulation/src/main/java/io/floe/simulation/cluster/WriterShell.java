@@ -204,8 +204,8 @@ final class WriterShell implements WriterEffects {
     }
 
     @Override
-    public void rejoined(long endOffset) {
-      tell(new WriterEvent.ReplicaRejoined(segment.id(), index, endOffset));
+    public void rejoined(long endOffset, long doubtEnd) {
+      tell(new WriterEvent.ReplicaRejoined(segment.id(), index, endOffset, doubtEnd));
     }
 
     @Override

@@ -19,7 +19,7 @@ public interface FollowerEffects {
   void durableEnd(long endOffset);
 
   /// To the writer: [WriterEvent.ReplicaRejoined]; replaces what was known, even if it is less.
-  void rejoined(long endOffset);
+  void rejoined(long endOffset, long doubtEnd);
 
   /// To the writer: [WriterEvent.FencedBy].
   void fenced(long attempt);

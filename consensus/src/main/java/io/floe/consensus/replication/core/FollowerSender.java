@@ -269,7 +269,7 @@ public final class FollowerSender {
       nextOffset = status.acceptedEnd();
       toldHighWatermark = 0; // It has forgotten.
       highWatermarkRepeats = 0;
-      effects.rejoined(status.durableEnd());
+      effects.rejoined(status.durableEnd(), status.doubtEnd());
     } else {
       if (status.durableEnd() > ackedEnd) {
         ackedEnd = status.durableEnd();

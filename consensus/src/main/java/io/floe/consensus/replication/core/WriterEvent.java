@@ -61,7 +61,10 @@ public sealed interface WriterEvent {
 
   /// A follower said in a new life of its store where it stands: replaces what it had said before,
   /// even if that was more. The high watermark stays.
-  record ReplicaRejoined(SegmentId segment, int replica, long endOffset) implements WriterEvent {}
+  ///
+  /// @param doubtEnd the end of what it has in doubt; 0 if it reports nothing
+  record ReplicaRejoined(SegmentId segment, int replica, long endOffset, long doubtEnd)
+      implements WriterEvent {}
 
   /// A follower refuses appends for ever: it is fenced, or knows the segment as sealed.
   ///

@@ -94,6 +94,9 @@ public final class ReplicationCodec {
   private static final int ASK_SUMMARY = 21;
   private static final int SUMMARY = 22;
 
+  /// A [Status] with its `doubtEnd`, which [#STATUS] lacks. Only from feature level 6.
+  private static final int STATUS_IN_DOUBT = 23;
+
   private ReplicationCodec() {}
 
   /// An upper bound of what [#encode] writes.
@@ -141,13 +144,18 @@ public final class ReplicationCodec {
               .put(code(m.reason()));
       case Fenced m -> store(segment(out, FENCED, m.segment()), m.store()).putLong(m.attempt());
       case AskStatus m -> segment(out, ASK_STATUS, m.segment()).putInt(m.epoch());
-      case Status m ->
-          store(segment(out, STATUS, m.segment()), m.store())
-              .putLong(m.life())
-              .putLong(m.durableEnd())
-              .putLong(m.acceptedEnd())
-              .putLong(m.fencedAttempt())
-              .put((byte) (m.isReady() ? 1 : 0));
+      case Status m -> {
+        boolean isInDoubt = m.doubtEnd() != 0;
+        store(segment(out, isInDoubt ? STATUS_IN_DOUBT : STATUS, m.segment()), m.store())
+            .putLong(m.life())
+            .putLong(m.durableEnd())
+            .putLong(m.acceptedEnd())
+            .putLong(m.fencedAttempt())
+            .put((byte) (m.isReady() ? 1 : 0));
+        if (isInDoubt) {
+          out.putLong(m.doubtEnd());
+        }
+      }
       case Fence m -> {
         description(out.put((byte) FENCE), m.description());
         out.putLong(m.attempt()).putLong(m.metadataVersion());
@@ -259,9 +267,16 @@ public final class ReplicationCodec {
           new Nack(in.segment(), in.store(), in.i64(), in.offset(), in.oneOf(Nack.Reason.values()));
       case FENCED -> new Fenced(in.segment(), in.store(), in.offset());
       case ASK_STATUS -> new AskStatus(in.segment(), in.i32());
-      case STATUS ->
+      case STATUS, STATUS_IN_DOUBT ->
           new Status(
-              in.segment(), in.store(), in.i64(), in.offset(), in.offset(), in.offset(), in.flag());
+              in.segment(),
+              in.store(),
+              in.i64(),
+              in.offset(),
+              in.offset(),
+              in.offset(),
+              in.flag(),
+              type == STATUS ? 0 : in.offset());
       case FENCE -> new Fence(in.description(), in.offset(), in.offset());
       case FENCE_REPORT ->
           new FenceReport(

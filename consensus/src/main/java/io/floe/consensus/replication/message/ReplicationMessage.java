@@ -3,6 +3,7 @@ package io.floe.consensus.replication.message;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.FeatureLevel;
 import java.util.List;
 
 /// What nodes send each other about segments. Every message may be lost, late, doubled or
@@ -102,6 +103,7 @@ public sealed interface ReplicationMessage {
   /// @param acceptedEnd what would be taken next
   /// @param fencedAttempt 0 when not fenced, [Fenced#SEALED] when sealed
   /// @param isReady whether appends are taken
+  /// @param doubtEnd the end of what it has in doubt, or 0; sent from feature level 6
   record Status(
       SegmentId segment,
       StoreIncarnation store,
@@ -109,8 +111,29 @@ public sealed interface ReplicationMessage {
       long durableEnd,
       long acceptedEnd,
       long fencedAttempt,
-      boolean isReady)
-      implements OfSegment {}
+      boolean isReady,
+      long doubtEnd)
+      implements OfSegment {
+
+    /// Of a replica that has nothing in doubt.
+    public Status(
+        SegmentId segment,
+        StoreIncarnation store,
+        long life,
+        long durableEnd,
+        long acceptedEnd,
+        long fencedAttempt,
+        boolean isReady) {
+      this(segment, store, life, durableEnd, acceptedEnd, fencedAttempt, isReady, 0);
+    }
+
+    /// This status as every node of a cluster at `level` can read it.
+    public Status readableAt(FeatureLevel level) {
+      return level.isAtLeast(FeatureLevel.CLUSTER_SETTINGS)
+          ? this
+          : new Status(segment, store, life, durableEnd, acceptedEnd, fencedAttempt, isReady);
+    }
+  }
 
   /// Stops a replica for good, for all attempts below `attempt`.
   ///

@@ -60,8 +60,8 @@ class FollowerSenderTest {
         }
 
         @Override
-        public void rejoined(long endOffset) {
-          lines.add("rejoined " + endOffset);
+        public void rejoined(long endOffset, long doubtEnd) {
+          lines.add("rejoined " + endOffset + (doubtEnd == 0 ? "" : " in doubt to " + doubtEnd));
         }
 
         @Override
@@ -98,6 +98,13 @@ class FollowerSenderTest {
   private void connect() {
     assertThat(step(new SessionOpened())).containsExactly("ask");
     assertThat(step(status(1, 10, 10))).containsExactly("rejoined 10");
+  }
+
+  @Test
+  void tellsTheWriterOfARestartedFollowersDoubt() {
+    connect();
+    assertThat(step(new StatusTold(new Status(SEGMENT, STORE, 2, 10, 10, 0, true, 99))))
+        .containsExactly("rejoined 10 in doubt to 99");
   }
 
   @Test

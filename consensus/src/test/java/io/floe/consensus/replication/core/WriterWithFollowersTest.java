@@ -72,14 +72,14 @@ class WriterWithFollowersTest {
     append(1);
     step(durable(1, 10));
     assertThat(step(durable(2, 10))).containsExactly("hw 10", "acked 1 at 0");
-    assertThat(step(new ReplicaRejoined(SEGMENT, 1, 4))).isEmpty();
+    assertThat(step(new ReplicaRejoined(SEGMENT, 1, 4, 0))).isEmpty();
     assertThat(writer.highWatermark()).isEqualTo(10);
     append(2);
     step(durable(2, 20));
     // Without what replica 1 said now, 20 is synced on one store only.
     assertThat(step(durable(1, 10))).isEmpty();
     assertThat(step(durable(0, 20))).containsExactly("hw 20", "acked 2 at 10");
-    assertThatThrownBy(() -> step(new ReplicaRejoined(SEGMENT, 1, 21)))
+    assertThatThrownBy(() -> step(new ReplicaRejoined(SEGMENT, 1, 21, 0)))
         .isInstanceOf(BrokenInvariant.class)
         .hasMessageContaining("I1");
   }
@@ -157,7 +157,7 @@ class WriterWithFollowersTest {
     step(durable(1, 10));
     step(new Lagging(SEGMENT, 2, false));
     // Committed, but one of the two has lost it since.
-    step(new ReplicaRejoined(SEGMENT, 1, 0));
+    step(new ReplicaRejoined(SEGMENT, 1, 0, 0));
     assertThat(step(new RollRequested("size"))).isEmpty();
     assertThat(step(new Tick(1_000 * MILLIS))).isEmpty();
     step(durable(1, 10));
@@ -292,7 +292,7 @@ class WriterWithFollowersTest {
     append(1);
     step(durable(0, 10));
     step(durable(1, 10));
-    step(new ReplicaRejoined(SEGMENT, 1, 0));
+    step(new ReplicaRejoined(SEGMENT, 1, 0, 0));
     pass(2, 9);
     step(new RollRequested("size"));
     assertThat(step(new Tick(10_000 * MILLIS))).isEmpty();

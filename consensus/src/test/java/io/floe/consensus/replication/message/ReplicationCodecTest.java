@@ -9,6 +9,7 @@ import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.WriterId;
 import java.lang.reflect.RecordComponent;
@@ -229,6 +230,24 @@ class ReplicationCodecTest {
                 + "0600000000000000"
                 + "0800000000000000"
                 + "0400000000000000");
+  }
+
+  @Test
+  void aStatusHasANewTypeOnlyIfItReportsADoubt() {
+    var status =
+        new ReplicationMessage.Status(
+            new SegmentId(1), new StoreIncarnation(2), 3, 4, 5, 6, true, 7);
+    String fields =
+        "0100000000000000"
+            + "0200000000000000"
+            + "0300000000000000"
+            + "0400000000000000"
+            + "0500000000000000"
+            + "0600000000000000"
+            + "01";
+    assertThat(hex(status.readableAt(FeatureLevel.COMPACTION))).isEqualTo("0107" + fields);
+    assertThat(hex(status.readableAt(FeatureLevel.CLUSTER_SETTINGS)))
+        .isEqualTo("0117" + fields + "0700000000000000");
   }
 
   private static String hex(ReplicationMessage message) {

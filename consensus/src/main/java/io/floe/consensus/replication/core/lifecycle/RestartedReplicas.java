@@ -15,11 +15,19 @@ final class RestartedReplicas {
   /// The offset that each must reach, by its index in the replica set.
   private final Map<Integer, Long> missing = new HashMap<>();
 
-  private boolean isAnyComplete;
+  /// Followers that have reported a doubt which catching up does not end.
+  private final Set<Integer> inDoubt = new HashSet<>();
 
-  /// A new incarnation of a follower reported its end. The first report is not a restart.
-  void rejoined(int replica, long durableEnd, long segmentEnd) {
-    if (!heardOf.add(replica)) {
+  private boolean isAnyComplete;
+  private boolean isAnyCompleteInDoubt;
+
+  /// A new incarnation of a follower reported its end. The first report is not a restart, unless it
+  /// has a doubt.
+  void rejoined(int replica, long durableEnd, long doubtEnd, long segmentEnd) {
+    if (doubtEnd > segmentEnd) {
+      inDoubt.add(replica);
+    }
+    if (!heardOf.add(replica) || inDoubt.contains(replica)) {
       missing.put(replica, segmentEnd);
       durable(replica, durableEnd);
     }
@@ -30,10 +38,15 @@ final class RestartedReplicas {
     if (wanted != null && durableEnd >= wanted) {
       missing.remove(replica);
       isAnyComplete = true;
+      isAnyCompleteInDoubt |= inDoubt.contains(replica);
     }
   }
 
   boolean isAnyComplete() {
     return isAnyComplete;
+  }
+
+  boolean isAnyCompleteInDoubt() {
+    return isAnyCompleteInDoubt;
   }
 }

@@ -111,7 +111,9 @@ public final class RollCoordinator {
     switch (event) {
       case WriterEvent.DurableEnd at -> policy.restarted().durable(at.replica(), at.endOffset());
       case WriterEvent.ReplicaRejoined at ->
-          policy.restarted().rejoined(at.replica(), at.endOffset(), writer.endOffset());
+          policy
+              .restarted()
+              .rejoined(at.replica(), at.endOffset(), at.doubtEnd(), writer.endOffset());
       default -> {}
     }
   }

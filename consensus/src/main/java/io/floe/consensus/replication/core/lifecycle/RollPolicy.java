@@ -23,8 +23,9 @@ public final class RollPolicy {
     /// A transaction needs a segment that syncs before it acknowledges.
     DURABILITY,
     AGE,
-    /// A restarted follower may have lost unsynced records. It stays in doubt until the segment is
-    /// sealed, and a seal after a failure would have to wait for every replica.
+    /// A restarted follower may have lost unsynced records, or its journal's last frame. It stays
+    /// in doubt until the segment is sealed, and a seal after a failure would have to wait for
+    /// every replica.
     REPLICA_IN_DOUBT,
     DISK_FULL
   }
@@ -48,7 +49,9 @@ public final class RollPolicy {
 
   /// Returns why the segment is due now, or null. Age and a full disk are checked separately.
   @Nullable Reason due(long sizeBytes, long records, boolean isSyncedLater) {
-    if (isSyncedLater && sizeBytes > 0 && restarted.isAnyComplete()) {
+    // Below feature level 6 no follower reports its doubt, and any restart may have caused one.
+    boolean mayHaveLostUnsynced = isSyncedLater && sizeBytes > 0 && restarted.isAnyComplete();
+    if (mayHaveLostUnsynced || restarted.isAnyCompleteInDoubt()) {
       return Reason.REPLICA_IN_DOUBT;
     }
     if (rules.isFull(sizeBytes, settings.segmentBytes())) {

@@ -384,7 +384,8 @@ public final class ReplicaCore {
         isPrepared ? durableEnd : segment.baseOffset(),
         acceptedEnd,
         state.isSealed() ? Fenced.SEALED : fencedAttempt,
-        state == ReplicaState.OPEN && isWritable);
+        state == ReplicaState.OPEN && isWritable,
+        inDoubt.isEmpty() ? 0 : inDoubt.getLast().to());
   }
 
   private void leadership(ReplicaEvent.LeadershipChecked event, ReplicaEffects effects) {

@@ -9,8 +9,8 @@ class RestartedReplicasTest {
 
   @Test
   void aFirstWordIsNoReturn() {
-    replicas.rejoined(1, 0, 0);
-    replicas.rejoined(2, 0, 10);
+    replicas.rejoined(1, 0, 0, 0);
+    replicas.rejoined(2, 0, 0, 10);
     replicas.durable(1, 10);
     replicas.durable(2, 10);
     assertThat(replicas.isAnyComplete()).isFalse();
@@ -18,8 +18,8 @@ class RestartedReplicasTest {
 
   @Test
   void countsOnceItHoldsWhatTheSegmentHadWhenItCameBack() {
-    replicas.rejoined(1, 0, 0);
-    replicas.rejoined(1, 5, 10);
+    replicas.rejoined(1, 0, 0, 0);
+    replicas.rejoined(1, 5, 0, 10);
     replicas.durable(2, 20);
     replicas.durable(1, 9);
     assertThat(replicas.isAnyComplete()).isFalse();
@@ -29,8 +29,8 @@ class RestartedReplicasTest {
 
   @Test
   void countsAtOnceWhenNothingIsMissing() {
-    replicas.rejoined(1, 0, 0);
-    replicas.rejoined(1, 10, 10);
+    replicas.rejoined(1, 0, 0, 0);
+    replicas.rejoined(1, 10, 0, 10);
     assertThat(replicas.isAnyComplete()).isTrue();
   }
 }

@@ -120,7 +120,7 @@ class RollCoordinatorTest {
     rig.isSyncedLater = true;
     rig.append(1);
     for (int incarnation = 1; incarnation <= 2; incarnation++) {
-      rig.rolls.followerReported(new WriterEvent.ReplicaRejoined(rig.core.segment().id(), 1, 1));
+      rig.rolls.followerReported(new WriterEvent.ReplicaRejoined(rig.core.segment().id(), 1, 1, 0));
     }
     rig.tickAfter(1);
     assertThat(rig.core.state()).isEqualTo(WriterState.DRAINING);
@@ -133,6 +133,41 @@ class RollCoordinatorTest {
     assertThat(rig.proposals).as("before the local sync").isEmpty();
     rig.rolls.segmentSynced();
     assertThat(rig.proposals).hasSize(1);
+  }
+
+  private void rejoin(long endOffset, long doubtEnd) {
+    rig.rolls.followerReported(
+        new WriterEvent.ReplicaRejoined(rig.core.segment().id(), 1, endOffset, doubtEnd));
+    rig.tickAfter(1);
+  }
+
+  @Test
+  void rollsASyncedSegmentOnceAFollowerInDoubtHasCaughtUp() {
+    rig.append(1, 2);
+    rejoin(1, 1_000);
+    assertThat(rig.core.state()).isEqualTo(WriterState.OPEN);
+    rig.rolls.followerReported(new WriterEvent.DurableEnd(rig.core.segment().id(), 1, 2));
+    rig.tickAfter(1);
+    rig.syncAllReplicas();
+    assertThat(rig.proposals.getFirst().items().getFirst().finalReplicas()).hasSize(3);
+  }
+
+  @Test
+  void rollsAnEmptySegmentForAFollowerInDoubt() {
+    rejoin(0, 1_000);
+    rig.apply(rig.proposals.getFirst());
+    assertThat(rig.lastSegment().id()).isNotEqualTo(rig.core.segment().id());
+  }
+
+  @Test
+  void keepsASyncedSegmentIfARestartLeavesNoLastingDoubt() {
+    rig.append(1, 2);
+    rejoin(0, 0);
+    rejoin(2, 0);
+    rejoin(1, 2);
+    rig.rolls.followerReported(new WriterEvent.DurableEnd(rig.core.segment().id(), 1, 2));
+    rig.tickAfter(1);
+    assertThat(rig.core.state()).isEqualTo(WriterState.OPEN);
   }
 
   @Test
