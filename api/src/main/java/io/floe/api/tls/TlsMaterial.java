@@ -8,6 +8,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// another.
 ///
 /// A certificate that had already expired when it was loaded causes a warning. It counts as a first
-/// expiry only if its file has no other, so that it does not hide those that are still in use.
+/// expiry only if its file has no other, so that it does not hide those that are still in use, or
+/// if peers need it.
 ///
 /// @param chain empty if this end has no certificate
 /// @param authorities empty for the JDK's
@@ -67,8 +69,8 @@ public record TlsMaterial(
           chain,
           authorities,
           trust,
-          firstExpiry(chain),
-          firstExpiry(authorities),
+          firstExpiry(chain, each -> !isExpired(each) || isIssuingCa(each)),
+          firstExpiry(authorities, each -> !isExpired(each)),
           List.copyOf(warnings));
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalArgumentException("TLS cannot be set up with " + files + ": " + e, e);
@@ -87,10 +89,17 @@ public record TlsMaterial(
     return authorities;
   }
 
-  private static @Nullable Instant firstExpiry(List<X509Certificate> certificates) {
-    List<X509Certificate> live = certificates.stream().filter(each -> !isExpired(each)).toList();
-    return (live.isEmpty() ? certificates : live)
+  private static @Nullable Instant firstExpiry(
+      List<X509Certificate> certificates, Predicate<X509Certificate> isInUse) {
+    List<X509Certificate> used = certificates.stream().filter(isInUse).toList();
+    return (used.isEmpty() ? certificates : used)
         .stream().map(each -> each.getNotAfter().toInstant()).min(Instant::compareTo).orElse(null);
+  }
+
+  /// A CA with a path length of 0 may issue no other CA. It is therefore an intermediate that peers
+  /// need, and not the cross-certificate of a root that they trust.
+  private static boolean isIssuingCa(X509Certificate certificate) {
+    return certificate.getBasicConstraints() == 0;
   }
 
   private static boolean isExpired(X509Certificate certificate) {

@@ -35,6 +35,17 @@ public record TestCertificate(X509Certificate certificate, KeyPair keys) {
   static TestCertificate create(
       @Nullable TestCertificate issuer, String name, String keyType, int fromDays, int toDays)
       throws Exception {
+    return create(issuer, name, keyType, fromDays, toDays, new BasicConstraints(true));
+  }
+
+  static TestCertificate create(
+      @Nullable TestCertificate issuer,
+      String name,
+      String keyType,
+      int fromDays,
+      int toDays,
+      BasicConstraints constraints)
+      throws Exception {
     KeyPairGenerator generator = KeyPairGenerator.getInstance(keyType);
     if (!keyType.equals("Ed25519")) {
       generator.initialize(keyType.equals("RSA") ? 2048 : 256);
@@ -52,7 +63,7 @@ public record TestCertificate(X509Certificate certificate, KeyPair keys) {
                 Date.from(Instant.now().plus(Duration.ofDays(toDays))),
                 subject,
                 keys.getPublic())
-            .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
+            .addExtension(Extension.basicConstraints, true, constraints)
             .addExtension(
                 Extension.subjectAlternativeName,
                 false,

@@ -10,6 +10,7 @@ import io.floe.api.tls.TlsFiles;
 import io.floe.api.tls.TlsMaterial;
 import java.nio.file.Path;
 import org.assertj.core.api.AbstractThrowableAssert;
+import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,6 +81,19 @@ final class TlsFilesTest {
     assertThat(material.chain()).containsExactly(leaf.certificate(), cross.certificate());
     assertThat(material.warnings()).singleElement().asString().contains("\"CN=root\" expired at");
     assertThat(material.chainExpiry()).isEqualTo(leaf.certificate().getNotAfter().toInstant());
+  }
+
+  @Test
+  void anExpiredIssuingCaIsTheFirstExpiryUnlessTheFileHasItsRenewal() throws Exception {
+    BasicConstraints issuing = new BasicConstraints(0);
+    TestCertificate expired = TestCertificate.create(root, "issuer", "EC", -9, -1, issuing);
+    TestCertificate renewed = TestCertificate.create(root, "issuer", "EC", -1, 2, issuing);
+    TestCertificate own = renewed.issue("own");
+
+    assertThat(load(own.pem() + expired.pem(), own).chainExpiry())
+        .isEqualTo(expired.certificate().getNotAfter().toInstant());
+    assertThat(load(own.pem() + expired.pem() + renewed.pem(), own).chainExpiry())
+        .isEqualTo(own.certificate().getNotAfter().toInstant());
   }
 
   @Test
