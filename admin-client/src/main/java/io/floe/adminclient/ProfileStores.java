@@ -86,6 +86,14 @@ final class ProfileStores {
             .filter(key -> !key.endsWith("type") || reasons.contains(" not found"))
             .findFirst()
             .orElse(Profile.PROTOCOL);
+    if (reasons.contains("Invalid PEM keystore")) {
+      return file.invalid(
+          named,
+          reasons
+              + "; as for Kafka's clients, the key must be PKCS#8 (BEGIN PRIVATE KEY), with "
+              + KEY_PASSWORD
+              + " only if it is encrypted; convert another with openssl pkcs8 -topk8 -nocrypt");
+    }
     return file.invalid(named, reasons);
   }
 }

@@ -97,6 +97,31 @@ final class ProfileTest {
   }
 
   @Test
+  void saysHowToConvertAKeyThatKafkaCannotRead() {
+    String profile =
+        """
+        security.protocol=SSL
+        ssl.keystore.type=PEM
+        ssl.keystore.key=-----BEGIN RSA PRIVATE KEY----- MARKERAA -----END RSA PRIVATE KEY-----
+        ssl.keystore.certificate.chain=-----BEGIN CERTIFICATE----- AAAA -----END CERTIFICATE-----
+        """;
+
+    assertThatThrownBy(() -> load(profile))
+        .hasMessageContainingAll("line 3: ", "must be PKCS#8", "openssl pkcs8 -topk8")
+        .hasMessageNotContaining("MARKER");
+  }
+
+  @Test
+  void refusesALoginModuleOnlyIfKafkaCouldNotUseIt() throws IOException {
+    String login = MODULE + " required username=a password=b;";
+
+    assertThat(load(SCRAM.replace("SCRAM-SHA-512", "PLAIN") + login).usesSasl()).isTrue();
+    assertThat(load(SCRAM.replace("SCRAM-SHA-512", "AWS_MSK_IAM") + login).usesSasl()).isTrue();
+    assertThatThrownBy(() -> load(SCRAM.replace("SCRAM-SHA-512", "OAUTHBEARER") + login))
+        .hasMessageContaining("needs the login module");
+  }
+
+  @Test
   void takesTheConnectionSettingsAndNamesTheOthersWithoutASecret() throws IOException {
     Profile profile =
         load(
