@@ -120,6 +120,20 @@ final class FloeTest {
   }
 
   @Test
+  void refusesOptionsThatContradictJsonInput() {
+    String produce = "produce t --bootstrap 127.0.0.1:" + FreePorts.next() + " ";
+    for (String options :
+        List.of(
+            "--from-json --key-separator :",
+            "--keep-partitions",
+            "--from-json --keep-partitions --partition 0")) {
+      assertThat(run((produce + options).split(" ", -1))).isEqualTo(ExitCodes.USAGE);
+    }
+    assertThat(err.toString())
+        .containsSubsequence("name their keys", "needs --from-json", "contradicts --partition");
+  }
+
+  @Test
   void answersAWrongCommandLineWithOneSentenceAndCode2() {
     assertThat(run("topic", "creat")).isEqualTo(ExitCodes.USAGE);
     assertThat(err.toString())

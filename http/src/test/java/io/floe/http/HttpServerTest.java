@@ -127,6 +127,18 @@ final class HttpServerTest {
     }
   }
 
+  @Test
+  @Tag("full")
+  void aListenerWithALoginDoesNotTellAnonymousClientsWhyItsNodeIsNotReady() throws Exception {
+    String login = "floe.http.security { authentication = credentials, behind-tls-proxy = true }";
+    try (TestCluster cluster = TestCluster.startAlone(login)) {
+      cluster.http(1).detach();
+      cluster.http(1).attach(cluster.node(1), () -> false);
+
+      assertThat(missing(cluster.client(1))).isEqualTo("the node is catching up with its cluster");
+    }
+  }
+
   private static String missing(Client client) {
     return client.get("/readyz").json(503).path("detail").asText();
   }

@@ -24,6 +24,7 @@ import io.floe.adminclient.ProduceOptions;
 import io.floe.adminclient.Profile;
 import io.floe.adminclient.RemoteProducer;
 import io.floe.adminclient.RemoteRecords;
+import io.floe.adminclient.TopicDefaultsAdmin;
 import io.floe.model.security.Acl;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.Resource;
@@ -349,6 +350,37 @@ final class ProfilesOnANodeTest {
       assertFails(() -> reader.topics().requireWritable("empty"), "needs WRITE");
       assertFails(() -> consume(watcher, "empty", "g"), "needs READ");
       assertFails(() -> consume(reader, "empty", "g"), "permission denied", "group g");
+    }
+  }
+
+  @Test
+  void topicDefaultsNeedTheClusterRightAndRevealNoTopicsSettings() throws Exception {
+    for (String topic : List.of("readable", "listed", "hidden")) {
+      admin.topics().create(topic, 1, 1, Map.of("retention.ms", "-1"));
+    }
+    admin.users().create("operator", PASSWORD);
+    admin
+        .acls()
+        .add(
+            List.of(
+                Acl.allow("User:operator", AclOperation.DESCRIBE, Resource.topic("readable")),
+                Acl.allow("User:operator", AclOperation.ALTER_CONFIGS, Resource.topic("readable")),
+                Acl.allow("User:operator", AclOperation.DESCRIBE, Resource.topic("listed"))));
+    try (ClusterConnection operator = connect(SECURED, scram("operator", PASSWORD))) {
+      TopicDefaultsAdmin defaults = operator.topicDefaults();
+      Map<String, String> change = Map.of("log.retention.ms", "1000");
+      assertFails(defaults::describe, "permission denied");
+      assertFails(() -> defaults.alter(change, true), "permission denied");
+      assertFails(() -> defaults.alter(change, false), "permission denied");
+
+      admin
+          .acls()
+          .add(List.of(Acl.allow("User:operator", AclOperation.ALTER_CONFIGS, Resource.CLUSTER)));
+      defaults.alter(change, true);
+
+      assertThat(defaults.describe().topicDefaults()).isEmpty();
+      assertThat(defaults.overrides().byTopic()).containsOnlyKeys("readable");
+      assertThat(defaults.overrides().unreadable()).containsExactly("listed");
     }
   }
 
