@@ -55,9 +55,12 @@ final class TopicDefaultsOnANodeTest {
       assertThat(cluster.topics().describe("auto").inherited())
           .containsExactly(new ConfigLayer("retention.ms", "2592000000", ConfigLayer.Source.FILE));
 
-      cluster
-          .topicDefaults()
-          .alter(Map.of("floe.segment.records", "1", "log.retention.bytes", "0"), false);
+      // First without a lower retention, which would roll the segment too.
+      cluster.topicDefaults().alter(Map.of("floe.segment.records", "1"), false);
+      while (server.api().log().metadata().topic("auto").partition(0).last().baseOffset() == 0) {
+        producer.send(new ProducerRecord<>("auto", "more")).get();
+      }
+      cluster.topicDefaults().alter(Map.of("log.retention.bytes", "0"), false);
       while (cluster.topics().describe("auto").partitions().getFirst().earliest() < 1) {
         producer.send(new ProducerRecord<>("auto", "more")).get();
       }
