@@ -72,6 +72,8 @@ final class Commands {
     // directories, and a tool needs only jars.
     command.addAll(List.of("-XX:+AutoCreateSharedArchive", "-XX:SharedArchiveFile=" + ARCHIVE));
     command.addAll(List.of("-Xlog:cds*=off", "-Xlog:aot*=off"));
+    // Without a configuration, Logback writes everything to standard output.
+    command.add("-Dlogback.configurationFile=" + Commands.class.getResource("/logback-test.xml"));
     command.addAll(List.of("-cp", jars(), mainClass));
     command.addAll(List.of(arguments));
     return run(input, command);

@@ -53,6 +53,13 @@ import org.apache.kafka.common.requests.AbstractResponse;
 final class AuthorizingGateway implements AutoCloseable {
   static final String ALICE = "User:alice";
 
+  /// Tests join groups once and send no further heartbeats.
+  private static final String LONG_SESSIONS =
+      """
+      kafka.group.consumer { max.session.timeout.ms = 3600000, session.timeout.ms = 3600000 }
+      kafka.group.streams { max.session.timeout.ms = 3600000, session.timeout.ms = 3600000 }
+      """;
+
   /// Who checks the ACLs.
   enum Checks {
     LISTENER,
@@ -102,7 +109,7 @@ final class AuthorizingGateway implements AutoCloseable {
     secured = SecuredNode.start(log, config, directory, UnaryOperator.identity());
     secured.provideLoggers(new MemoryLoggers());
     LogService node = faults.decorate(node(checks));
-    groups = ConsumerGroups.start(node, GatewayFixture.groupSettings(""));
+    groups = ConsumerGroups.start(node, GatewayFixture.groupSettings(LONG_SESSIONS));
     gateway = KafkaGateway.start(node, settings, groups, first, second);
     admin = new RawClient(first.address().getPort());
     alice = new RawClient(alicePort);

@@ -7,6 +7,7 @@ import static io.floe.gateway.kafka.SecuredGateway.SASL_TLS;
 import static io.floe.gateway.kafka.SecuredGateway.USER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.contentOf;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import ch.qos.logback.classic.Level;
@@ -231,24 +232,43 @@ final class SecuredClientsTest {
   /// Its output and errors.
   private String kcat(String listener, List<String> settings, String... arguments)
       throws Exception {
+    Process process = startKcat(listener, settings, arguments);
+    boolean isDone = process.waitFor(60, TimeUnit.SECONDS);
+    process.destroyForcibly().waitFor();
+    assertThat(isDone).as("kcat hangs: " + kcatOutput()).isTrue();
+    return kcatOutput();
+  }
+
+  /// A refused kcat reconnects until its timeout, so it is stopped once it has printed the reason.
+  private void assertKcatIsRefused(List<String> settings, String reason) throws Exception {
+    Process process = startKcat(SASL_TLS, settings, "-C");
+    try {
+      SecuredGateway.await(() -> !process.isAlive() || kcatOutput().contains(reason));
+    } finally {
+      process.destroyForcibly().waitFor();
+    }
+    assertThat(kcatOutput()).contains(reason);
+  }
+
+  private String kcatOutput() {
+    return contentOf(node.directory.resolve("kcat.out").toFile());
+  }
+
+  private Process startKcat(String listener, List<String> settings, String... arguments)
+      throws Exception {
     assumeTrue(Files.isExecutable(KCAT), "kcat is not installed (package kcat)");
     List<String> command =
         new ArrayList<>(List.of(KCAT.toString(), "-b", "127.0.0.1:" + node.port(listener)));
     Stream.concat(settings.stream(), Stream.of("ssl.ca.location=" + node.caFile()))
         .forEach(setting -> command.addAll(List.of("-X", setting)));
-    command.addAll(List.of("-t", topic));
+    // By default, kcat waits only 5 s for metadata.
+    command.addAll(List.of("-t", topic, "-m", "50"));
     command.addAll(List.of(arguments));
-    Path output = node.directory.resolve("kcat.out");
-    Process process =
-        new ProcessBuilder(command)
-            .redirectInput(Files.writeString(node.directory.resolve("kcat.in"), MARKER).toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    boolean isDone = process.waitFor(60, TimeUnit.SECONDS);
-    process.destroyForcibly().waitFor();
-    assertThat(isDone).as("kcat hangs: " + Files.readString(output)).isTrue();
-    return Files.readString(output);
+    return new ProcessBuilder(command)
+        .redirectInput(Files.writeString(node.directory.resolve("kcat.in"), MARKER).toFile())
+        .redirectErrorStream(true)
+        .redirectOutput(node.directory.resolve("kcat.out").toFile())
+        .start();
   }
 
   private void assertKcatRoundTrip(String listener, List<String> settings) throws Exception {
@@ -290,14 +310,14 @@ final class SecuredClientsTest {
   /// kcat can make only unsigned tokens.
   @Test
   void kcatIsToldWhyItIsRefused() throws Exception {
-    assertThat(kcat(SASL_TLS, kcatPassword(SASL_TLS, "SCRAM-SHA-512", "wrong"), "-C"))
-        .contains("the user name or the password is wrong");
+    assertKcatIsRefused(
+        kcatPassword(SASL_TLS, "SCRAM-SHA-512", "wrong"), "the user name or the password is wrong");
     List<String> unsigned =
         List.of(
             "security.protocol=SASL_SSL",
             "sasl.mechanisms=OAUTHBEARER",
             "enable.sasl.oauthbearer.unsecure.jwt=true",
             "sasl.oauthbearer.config=principal=admin");
-    assertThat(kcat(SASL_TLS, unsigned, "-C")).contains("is not signed");
+    assertKcatIsRefused(unsigned, "is not signed");
   }
 }
