@@ -25,9 +25,12 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Error Prone uses the compiler's internals. -->
+          <!--
+            Error Prone uses the compiler's internals. With less inlining, the JIT compiler needs half
+            the CPU time for its several hundred checks.
+          -->
           <argLine>
-            -Xms2g -Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=${floe.test.jit}
+            -Xms2g -Xmx2g -XX:+UseSerialGC -XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600
             --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED
             --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED
             --add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED
