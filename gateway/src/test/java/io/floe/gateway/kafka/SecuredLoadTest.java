@@ -17,14 +17,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.InterruptException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +38,7 @@ final class SecuredLoadTest {
       "floe.security { reload-interval = 1s, authentication.session-lifetime = 1s }";
 
   private final Map<Long, String> acknowledged = new ConcurrentHashMap<>();
-  private final AtomicInteger failed = new AtomicInteger();
+  private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isStopped = new AtomicBoolean();
 
   @Test
@@ -46,12 +48,11 @@ final class SecuredLoadTest {
       node.createTopic("t");
       node.createUser("writer");
       Map<String, Object> settings = SecuredClients.scram(node, "writer");
-      settings.putAll(Map.of("batch.size", 200, "linger.ms", 0, "max.block.ms", 100));
+      settings.putAll(Map.of("batch.size", 200, "linger.ms", 0));
       KafkaProducer<String, String> producer = SecuredClients.producer(settings);
       Thread load = Thread.ofPlatform().daemon().start(() -> produce(producer));
       try {
         await(() -> acknowledged.size() > 100);
-        failed.set(0); // A send may have timed out before the first metadata came.
         Issued next =
             node.secrets
                 .clientAuthority()
@@ -64,7 +65,7 @@ final class SecuredLoadTest {
         }
         int before = acknowledged.size();
         await(() -> acknowledged.size() > before + 100);
-        assertThat(failed).hasValue(0);
+        assertThat(failures).isEmpty();
         assertThat(producer.metrics().values())
             .filteredOn(
                 each -> each.metricName().name().equals("successful-reauthentication-total"))
@@ -74,6 +75,7 @@ final class SecuredLoadTest {
         node.awaitAudited("User:writer SCRAM-SHA-512: the user name or the password is wrong");
       } finally {
         isStopped.set(true);
+        load.interrupt();
         load.join();
         producer.close(Duration.ZERO);
       }
@@ -87,16 +89,20 @@ final class SecuredLoadTest {
   private void produce(KafkaProducer<String, String> producer) {
     for (int i = 0; !isStopped.get(); i++) {
       String value = Integer.toString(i);
-      var _ =
-          producer.send(
-              new ProducerRecord<>("t", value),
-              (metadata, failure) -> {
-                if (failure == null) {
-                  acknowledged.put(metadata.offset(), value);
-                } else {
-                  failed.incrementAndGet();
-                }
-              });
+      try {
+        var _ =
+            producer.send(
+                new ProducerRecord<>("t", value),
+                (metadata, failure) -> {
+                  if (failure == null) {
+                    acknowledged.put(metadata.offset(), value);
+                  } else {
+                    failures.add(failure);
+                  }
+                });
+      } catch (InterruptException e) {
+        return; // A send of the deleted user was waiting for metadata or buffer space.
+      }
       if (i % 100 == 0) {
         LockSupport.parkNanos(5_000_000);
       }
