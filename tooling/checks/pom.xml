@@ -27,10 +27,13 @@
         <configuration>
           <!--
             Error Prone uses the compiler's internals. With less inlining, the JIT compiler needs half
-            the CPU time for its several hundred checks.
+            the CPU time for its several hundred checks. Huge pages, where the system has them, save
+            another tenth.
           -->
           <argLine>
-            -Xms2g -Xmx2g -XX:+UseSerialGC -XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600
+            -Xms2g -Xmx2g -Xmn200m -XX:+UseSerialGC
+            -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off
+            -XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600
             --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED
             --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED
             --add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED

@@ -217,6 +217,7 @@ final class TypedCommandsTest {
   }
 
   @Test
+  @Tag("full")
   void createsATopicWithKafkasFlagsAndUnitsOnlyOnce() throws Exception {
     Result result =
         shell(
@@ -262,6 +263,7 @@ final class TypedCommandsTest {
   }
 
   @Test
+  @Tag("full")
   void keepsTheBytesOfArgumentsAndConvertsText() throws Exception {
     log.topics().create("cities", 1, 1, Map.of());
 

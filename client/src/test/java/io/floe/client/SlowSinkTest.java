@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ final class SlowSinkTest {
   @TempDir Path dataDir;
 
   @Test
+  @Tag("full")
   void aTopicLargerThanTheHeapGoesThroughASlowSink() throws Exception {
     long mib = Long.getLong("floe.slow-sink.mib", 192);
     Path output = dataDir.resolve("output");

@@ -98,6 +98,7 @@ class HealingNodesTest {
   }
 
   @Test
+  @Tag("full")
   void operatorSeesWhatIsDamagedOrMissingAndItIsMadeAnew() throws Exception {
     cluster = ThreeNodes.start(dir, QUIET);
     PartitionId partition = filled(Map.of("segment.bytes", "16384"));
@@ -142,6 +143,7 @@ class HealingNodesTest {
   }
 
   @Test
+  @Tag("full")
   void copyThatWasLostUnderARunningMetadataIsMadeAnew() throws Exception {
     cluster = ThreeNodes.start(dir, QUIET);
     PartitionId partition = filled(Map.of("segment.bytes", "16384"));

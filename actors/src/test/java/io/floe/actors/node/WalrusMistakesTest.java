@@ -184,6 +184,7 @@ class WalrusMistakesTest {
   /// The copy that is asked is not there any more: there, an answer without records counts as the
   /// end of the segment, and the reader is taken to the next one.
   @Test
+  @Tag("full")
   void b17AReaderIsNeverTakenPastRecordsThatACopyDoesNotHave() throws Exception {
     cluster = ThreeNodes.start(dir, QUIET);
     PartitionId partition = cluster.create("t", 3, Map.of("segment.bytes", "2048"));
