@@ -95,6 +95,14 @@ final class StoredClusterTest {
     openThreeNodes(release.file(RecordRelease.THREE_KILLED));
   }
 
+  @ParameterizedTest
+  @MethodSource(Release.ALL)
+  void hasTheFixturesThatOnlyTheFullSuiteOpens(Release release) {
+    assertThat(release.file(RecordRelease.ONE_NODE)).isNotEmptyFile();
+    assertThat(release.file(RecordRelease.THREE_STOPPED)).isNotEmptyFile();
+    assertThat(release.file(RecordRelease.THREE_KILLED)).isNotEmptyFile();
+  }
+
   /// The short test run leaves out the releases in between.
   static List<Release> oneNodeReleases() throws IOException {
     List<String> ends = List.of(FIRST_RELEASE, LAST_RELEASE);
