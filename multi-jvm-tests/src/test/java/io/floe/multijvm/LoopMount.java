@@ -8,6 +8,7 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -77,14 +78,18 @@ final class LoopMount implements AutoCloseable {
     return image;
   }
 
-  /// Takes all free space with one file, and returns that file.
-  Path fill() throws InterruptedException {
+  /// Takes the space that is free now with one file, and returns that file. A store may release its
+  /// reserve meanwhile, and that space stays free.
+  Path fill() throws InterruptedException, IOException {
     Path ballast = mountPoint.resolve("ballast");
+    FileStore store = Files.getFileStore(mountPoint);
+    // On ext4, root can use more than the usable space, and a store holds no reserve.
+    long sizeMax = store.type().equals("ext4") ? Long.MAX_VALUE : store.getUsableSpace();
     long size = 0;
     for (long piece = 1L << 28; piece >= 4096; ) {
       List<String> command =
           List.of("fallocate", "-o", "" + size, "-l", "" + piece, ballast.toString());
-      if (Commands.run("", command).exitCode() == 0) {
+      if (size + piece <= sizeMax && Commands.run("", command).exitCode() == 0) {
         size += piece;
       } else {
         piece /= 2;
