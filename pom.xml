@@ -68,6 +68,9 @@
     <floe.test.excluded>full</floe.test.excluded>
     <!-- Tests that scale (seeds, rounds, sizes) read this as a system property. -->
     <floe.test.full>false</floe.test.full>
+    <!-- After this time a test counts as hanging. -->
+    <floe.test.timeout>5 m</floe.test.timeout>
+    <floe.test.process-timeout>10 m</floe.test.process-timeout>
     <!-- How far the JVM of a module's tests compiles: 1 is cheaper where they run too short for more to pay. -->
     <floe.test.jit>4</floe.test.jit>
     <floe.jvm.options>${maven.multiModuleProjectDirectory}/config/jvm.options</floe.jvm.options>
@@ -323,7 +326,7 @@
             <pekko.cluster.gossip-interval>100ms</pekko.cluster.gossip-interval>
             <pekko.cluster.leader-actions-interval>100ms</pekko.cluster.leader-actions-interval>
             <!-- A test that hangs fails with what all threads do. In a thread of its own, since many waits hear no interrupt. -->
-            <junit.jupiter.execution.timeout.testable.method.default>300 s</junit.jupiter.execution.timeout.testable.method.default>
+            <junit.jupiter.execution.timeout.testable.method.default>${floe.test.timeout}</junit.jupiter.execution.timeout.testable.method.default>
             <junit.jupiter.execution.timeout.thread.mode.default>SEPARATE_THREAD</junit.jupiter.execution.timeout.thread.mode.default>
             <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
           </systemPropertyVariables>
@@ -339,6 +342,9 @@
       <properties>
         <floe.test.excluded>none</floe.test.excluded>
         <floe.test.full>true</floe.test.full>
+        <!-- A long form computes for minutes, and shares the cores with two other jobs. -->
+        <floe.test.timeout>30 m</floe.test.timeout>
+        <floe.test.process-timeout>30 m</floe.test.process-timeout>
       </properties>
     </profile>
     <profile>

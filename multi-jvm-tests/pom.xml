@@ -81,7 +81,7 @@
             <floe.root>${maven.multiModuleProjectDirectory}</floe.root>
             <floe.test.full>${floe.test.full}</floe.test.full>
             <floe.test.logs>${project.build.directory}/node-logs</floe.test.logs>
-            <junit.jupiter.execution.timeout.testable.method.default>600 s</junit.jupiter.execution.timeout.testable.method.default>
+            <junit.jupiter.execution.timeout.testable.method.default>${floe.test.process-timeout}</junit.jupiter.execution.timeout.testable.method.default>
             <junit.jupiter.execution.timeout.thread.mode.default>SEPARATE_THREAD</junit.jupiter.execution.timeout.thread.mode.default>
             <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
           </systemPropertyVariables>
