@@ -27,8 +27,8 @@
         <configuration>
           <!--
             Error Prone uses the compiler's internals. With less inlining, the JIT compiler needs half
-            the CPU time for its several hundred checks. Huge pages, where the system has them, save
-            another tenth.
+            the CPU time for its several hundred checks. A small young generation and huge pages,
+            where the system has them, together save another tenth.
           -->
           <argLine>
             -Xms2g -Xmx2g -Xmn200m -XX:+UseSerialGC
