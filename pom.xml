@@ -24,32 +24,32 @@
   </developers>
 
   <modules>
-    <module>model</module>
-    <module>api</module>
-    <module>security</module>
-    <module>storage-io</module>
-    <module>test-support</module>
+    <module>base/model</module>
+    <module>base/api</module>
+    <module>base/security</module>
+    <module>base/storage-io</module>
+    <module>tooling/test-support</module>
     <module>storage</module>
     <module>transport</module>
     <module>consensus</module>
-    <module>journal</module>
+    <module>libraries/journal</module>
     <module>spec</module>
-    <module>simulation</module>
+    <module>tooling/simulation</module>
     <module>actors</module>
-    <module>gateway</module>
-    <module>admin-client</module>
-    <module>server</module>
-    <module>http</module>
-    <module>streams</module>
-    <module>client</module>
-    <module>embedded</module>
+    <module>services/gateway</module>
+    <module>libraries/admin-client</module>
+    <module>services/server</module>
+    <module>services/http</module>
+    <module>libraries/streams</module>
+    <module>libraries/client</module>
+    <module>libraries/embedded</module>
     <module>cli</module>
-    <module>bom</module>
-    <module>distribution</module>
-    <module>examples</module>
+    <module>tooling/bom</module>
+    <module>tooling/distribution</module>
+    <module>libraries/examples</module>
     <module>multi-jvm-tests</module>
-    <module>bench</module>
-    <module>compatibility</module>
+    <module>tooling/bench</module>
+    <module>tooling/compatibility</module>
     <module>tooling/checks</module>
   </modules>
 

@@ -22,6 +22,23 @@ run_maven() {
   (exec_maven "$@")
 }
 
+list_module_directories() {
+  sed -n 's|.*<module>\(.*\)</module>.*|\1|p' "$CHECKOUT/pom.xml"
+}
+
+# Prints the directory of module $1, which is a name (gateway) or a directory (services/gateway).
+module_directory() {
+  local directory all
+  all=$(list_module_directories)
+  for directory in $all; do
+    if [[ ${1%/} == "$directory" || ${1%/} == "${directory##*/}" ]]; then
+      printf '%s\n' "$directory"
+      return
+    fi
+  done
+  fail "there is no module ${1@Q}, only:" "${all//$'\n'/ }"
+}
+
 # The class path of the program that the build packages.
 packaged_class_path() {
   printf '%s:%s' "$CHECKOUT/cli/target/floe-cli.jar" "$(absolute_class_path "$DIST_DIR" "$DIST_DIR/classpath")"
@@ -52,7 +69,8 @@ unlock_build() {
 # directories as well, so that a deleted file counts.
 is_stale() {
   [[ -f $1 && -f $DIST_DIR/classpath ]] || return 0
-  local sources=("$CHECKOUT"/*/src/main "$CHECKOUT"/*/pom.xml "$CHECKOUT/pom.xml" "$CHECKOUT/config")
+  local sources=("$CHECKOUT"/{.,base,services,libraries,tooling}/*/{src/main,pom.xml}
+    "$CHECKOUT/pom.xml" "$CHECKOUT/config")
   [[ -n $(find "${sources[@]}" -newer "$1" -print -quit 2>/dev/null) ]]
 }
 
@@ -97,7 +115,7 @@ build() {
   touch -- "$stamp.new"
   build_began=$SECONDS
   : >"$log"
-  exec_maven package -T 2 -pl "$1" -am -Dmaven.test.skip=true >"$log" 2>&1 9>&- &
+  exec_maven package -T 2 -pl ":floe-$1" -am -Dmaven.test.skip=true >"$log" 2>&1 9>&- &
   pid=$!
   # The lock is held until Maven has ended: two of them would write the same files.
   trap 'kill "$pid" 2>/dev/null || true; wait "$pid" || true; printf "\n" >&2; exit 130' INT

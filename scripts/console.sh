@@ -2,9 +2,9 @@
 # The checks of the web console: types, lint and unit tests. Only they need Node.js.
 # Sourced by ../floe.
 
-# Whether http/node_modules has the versions of the lock file.
+# Whether services/http/node_modules has the versions of the lock file.
 has_console_tools() {
-  [[ $CHECKOUT/http/node_modules/.package-lock.json -nt $CHECKOUT/http/package-lock.json ]]
+  [[ $CHECKOUT/services/http/node_modules/.package-lock.json -nt $CHECKOUT/services/http/package-lock.json ]]
 }
 
 # Prints why the checks cannot run here, or nothing if they can.
@@ -18,7 +18,7 @@ console_check_obstacle() {
 }
 
 check_console() (
-  cd -- "$CHECKOUT/http" || exit
+  cd -- "$CHECKOUT/services/http" || exit
   if ! has_console_tools; then
     printf '+ npm ci\n' >&2
     npm ci --ignore-scripts --no-audit --no-fund --no-update-notifier || exit

@@ -25,7 +25,7 @@ Tasks for contributors; each prints the command that it runs.
   spec [CONFIG...]        the TLA+ specification, large configurations (spec/README.md)
   spec trace FILE         checks a trace of Raft nodes, or of a partition, against the specification
   matrix [OPTIONS]        real nodes under kills, partitions and other faults; --help has the options
-  example [NAME]          run a program of examples/; without NAME, list them
+  example [NAME]          run a program of libraries/examples; without NAME, list them
   classpath               the class path of the floe command
   startup-cache           make the JVM's startup cache of what is built, if there is none
   install-kcat            install kcat, which some process tests use, if that is allowed
@@ -49,7 +49,7 @@ maven_shown() {
 }
 
 command_dev() {
-  local task=${1:-}
+  local task=${1:-} module=''
   [[ $# == 0 ]] || shift
   case $task in
     '' | -h | --help | help) dev_usage; [[ -n $task ]] || exit 2; return ;;
@@ -62,14 +62,15 @@ command_dev() {
   find_jdk
   case $task in
     # The BOM has no parent, and so no formatter.
-    format) maven_shown -q spotless:apply -pl '!bom' ;;
+    format) maven_shown -q spotless:apply -pl '!tooling/bom' ;;
     docs)
       maven_shown -q test -pl cli -am -Dsurefire.failIfNoSpecifiedTests=false \
         -Dtest=ReferencePagesTest -Dfloe.docs.write=true
       ;;
     compile)
-      maven_shown -q process-test-classes ${1:+-pl "$1" -am}
-      maven_shown -q test -pl tooling/checks ${1:+-Dfloe.checks.module="$1"}
+      [[ $# == 0 ]] || module=$(module_directory "$1")
+      maven_shown -q process-test-classes ${module:+-pl "$module" -am}
+      maven_shown -q test -pl tooling/checks ${module:+-Dfloe.checks.module="$module"}
       ;;
     retest)
       [[ $# -ge 1 ]] || { dev_usage >&2; exit 2; }
@@ -77,7 +78,7 @@ command_dev() {
       ;;
     test)
       [[ $# -ge 1 ]] || { dev_usage >&2; exit 2; }
-      local module=$1
+      module=$(module_directory "$1")
       shift
       ensure_liburing
       maven_shown test -pl "$module" -am -Dsurefire.failIfNoSpecifiedTests=false \
@@ -96,15 +97,15 @@ command_dev() {
       ;;
     sim)
       if [[ $# == 0 ]]; then
-        maven_shown test -pl simulation -am -Dsurefire.failIfNoSpecifiedTests=false \
+        maven_shown test -pl tooling/simulation -am -Dsurefire.failIfNoSpecifiedTests=false \
           -Dtest='*SimulationTest'
         return
       fi
       [[ $1 != [0-9]* ]] || set -- --seed "$@"
-      maven_shown -q compile dependency:build-classpath -pl simulation -am \
+      maven_shown -q compile dependency:build-classpath -pl tooling/simulation -am \
         -Dmdep.outputFile=target/dev-classpath
       "$FOUND_JDK/bin/java" \
-        -cp "$CHECKOUT/simulation/target/classes:$(<"$CHECKOUT/simulation/target/dev-classpath")" \
+        -cp "$CHECKOUT/tooling/simulation/target/classes:$(<"$CHECKOUT/tooling/simulation/target/dev-classpath")" \
         io.floe.simulation.command.SimulationCommand "$@"
       ;;
     spec)
@@ -142,7 +143,7 @@ command_dev() {
 # Runs the example program $1, or lists the examples.
 run_example() {
   local programs program names
-  programs=$(cd -- "$CHECKOUT/examples/src/main/java" && grep -rl 'static void main' io | sort)
+  programs=$(cd -- "$CHECKOUT/libraries/examples/src/main/java" && grep -rl 'static void main' io | sort)
   if ! program=$(grep -- "/${1:-}\.java\$" <<<"$programs"); then
     names=()
     while IFS= read -r program; do names+=("$program"); done < <(sed 's|.*/||; s|\.java$||' <<<"$programs" | sort)
@@ -152,10 +153,10 @@ run_example() {
   fi
   shift
   program=${program%.java}
-  maven_shown -q compile dependency:build-classpath -pl examples -am \
+  maven_shown -q compile dependency:build-classpath -pl libraries/examples -am \
     -Dmdep.outputFile=target/dev-classpath
   exec "$FOUND_JDK/bin/java" "@$CHECKOUT/config/jvm.options" \
-    -cp "$CHECKOUT/examples/target/classes:$(<"$CHECKOUT/examples/target/dev-classpath")" \
+    -cp "$CHECKOUT/libraries/examples/target/classes:$(<"$CHECKOUT/libraries/examples/target/dev-classpath")" \
     "${program//\//.}" "$@"
 }
 

@@ -33,7 +33,7 @@ dist_usage_error() {
 # Copies the launcher, the jars, the configuration and the documents into directory $1.
 stage_files() {
   local root=$1 jars
-  cp -R -- "$CHECKOUT/distribution/src/main/archive" "$root"
+  cp -R -- "$CHECKOUT/tooling/distribution/src/main/archive" "$root"
   mkdir -- "$root/libexec" "$root/lib" "$root/config"
   cp -- "$CHECKOUT"/scripts/{run,jdk}.sh "$root/libexec/"
   cp -R -- "$CHECKOUT"/config/{floe.conf,jvm.options,monitoring} "$root/config/"
@@ -66,8 +66,8 @@ stage_generated_files() {
   # Run from source, so that the archive needs no module but the command's to be built.
   FLOE_HOME=$1 "$FOUND_JDK/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
     -cp "$(packaged_class_path)" \
-    "$CHECKOUT/distribution/src/main/java/io/floe/distribution/GeneratedFiles.java" \
-    "$CHECKOUT/distribution/src/main/licenses" "$1" "$2"
+    "$CHECKOUT/tooling/distribution/src/main/java/io/floe/distribution/GeneratedFiles.java" \
+    "$CHECKOUT/tooling/distribution/src/main/licenses" "$1" "$2"
 }
 
 # Writes folder $2 of directory $1 to standard output, the same bytes for the same files.

@@ -9,7 +9,7 @@ readonly test_lines='^\[ERROR\] .|^\[WARNING\] (Tests run|.*\.java:)|^\[INFO\] T
 readonly test_jobs_at_once=3
 
 # These jobs start first, in this order, so that no long one is left to run alone at the end.
-readonly long_test_jobs=(multi-jvm-tests tooling/checks actors gateway cli client simulation
+readonly long_test_jobs=(multi-jvm-tests checks actors gateway cli client simulation
   compatibility storage http spec consensus transport server format)
 
 test_usage() {
@@ -32,7 +32,7 @@ END
 
 # Runs a command as job $1: keeps its log, shows the lines that matter, and notes its outcome and time.
 run_logged() {
-  local name=$1 log=$WORK_DIR/test-logs/${1##*/} status=0 seconds user system TIMEFORMAT='%0R %0U %0S'
+  local name=$1 log=$WORK_DIR/test-logs/$1 status=0 seconds user system TIMEFORMAT='%0R %0U %0S'
   shift
   mkdir -p -- "$WORK_DIR/test-logs"
   { time "$@" 2>&1 </dev/null 9>&-; } 2>"$log.time" | tee "$log.log" |
@@ -46,31 +46,35 @@ run_logged() {
 # Runs the tests of module $1 as it was last built, or the format check. Maven tests a module only
 # after those that it depends on, so each job has a Maven of its own that skips all other tests.
 run_test_job() {
-  local job=$1 classes=$WORK_DIR/test-logs/${1##*/}.classes goals=(surefire:test)
+  local job=$1 module classes goals=(surefire:test)
   shift
   if [[ $job == format ]]; then
     # The BOM has no parent, and so no formatter.
-    run_logged format run_maven spotless:check -pl '!bom' "$@"
+    run_logged format run_maven spotless:check -pl '!tooling/bom' "$@"
     return
   fi
-  [[ -d $CHECKOUT/$job/src/test/java ]] || fail "there is no module $job with tests"
+  module=$(module_directory "$job") || return
+  job=${module##*/}
+  classes=$WORK_DIR/test-logs/$job.classes
+  [[ -d $CHECKOUT/$module/src/test/java ]] || fail "the module $job has no tests"
   mkdir -p -- "$WORK_DIR/test-logs"
-  (cd -- "$CHECKOUT/$job/src/test/java" && find . -name '*Test.java' | cut -c 3-) >"$classes"
+  (cd -- "$CHECKOUT/$module/src/test/java" && find . -name '*Test.java' | cut -c 3-) >"$classes"
   [[ $job != multi-jvm-tests ]] || goals+=(failsafe:integration-test failsafe:verify)
   # The empty compile phase lets Maven find the other modules' classes.
-  FLOE_NO_BUILD=1 run_logged "$job" run_maven compile "${goals[@]}" -pl "$job" -am \
+  FLOE_NO_BUILD=1 run_logged "$job" run_maven compile "${goals[@]}" -pl "$module" -am \
     -Dmaven.main.skip -Dmaven.resources.skip "-Dsurefire.includesFile=$classes" "$@"
 }
 
 # Prints the names of all jobs but that of `model`, the long ones first.
 list_test_jobs() {
-  local module
+  local module name
   printf '%s\n' "${long_test_jobs[@]}"
   while IFS= read -r module; do
-    if [[ -d $CHECKOUT/$module/src/test/java && " model ${long_test_jobs[*]} " != *" $module "* ]]; then
-      printf '%s\n' "$module"
+    name=${module##*/}
+    if [[ -d $CHECKOUT/$module/src/test/java && " model ${long_test_jobs[*]} " != *" $name "* ]]; then
+      printf '%s\n' "$name"
     fi
-  done < <(sed -n 's|.*<module>\(.*\)</module>.*|\1|p' "$CHECKOUT/pom.xml")
+  done < <(list_module_directories)
 }
 
 print_test_times() {

@@ -18,7 +18,15 @@ import java.util.stream.Collectors;
 /// keys nor which keys share a comment. A key without a comment shares that of the key before it.
 final class ConfigurationReference {
   private static final List<String> MODULES =
-      List.of("cli", "actors", "gateway", "server", "http", "security", "streams", "journal");
+      List.of(
+          "cli",
+          "actors",
+          "services/gateway",
+          "services/server",
+          "services/http",
+          "base/security",
+          "libraries/streams",
+          "libraries/journal");
 
   private static final Pattern SECTION = Pattern.compile("([\\w.-]+) \\{");
   private static final Pattern SETTING = Pattern.compile("([\\w.-]+) = (.*)");

@@ -1,6 +1,5 @@
 package io.floe.cli.process;
 
-import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -73,7 +72,7 @@ final class LauncherScriptTest {
     root = directory.resolve("checkout");
     fakes = directory.resolve("fakes");
     source = write("checkout/cli/src/main/java/Floe.java", "class Floe {}");
-    write("checkout/pom.xml", "<project/>");
+    write("checkout/pom.xml", Files.readString(Launcher.home().resolve("pom.xml")));
     StringBuilder all = new StringBuilder();
     for (Path file : scripts()) {
       String script = Files.readString(file);
@@ -227,7 +226,7 @@ final class LauncherScriptTest {
     ProcessBuilder builder = new ProcessBuilder("shellcheck").redirectErrorStream(true);
     scripts().forEach(script -> builder.command().add(script.toString()));
     Stream.of(
-            "distribution/src/main/archive/bin/floe",
+            "tooling/distribution/src/main/archive/bin/floe",
             "docker/build",
             "docker/try",
             "docker/helm/floe/files/node.sh")
@@ -334,7 +333,6 @@ final class LauncherScriptTest {
             .map(module -> module.group(1))
             .filter(module -> Files.isDirectory(Launcher.home().resolve(module + "/src/test/java")))
             .toList();
-    Files.copy(Launcher.home().resolve("pom.xml"), root.resolve("pom.xml"), REPLACE_EXISTING);
     for (String module : modules) {
       Files.createDirectories(root.resolve(module + "/src/test/java"));
     }
@@ -347,10 +345,32 @@ final class LauncherScriptTest {
           .hasSize(1);
     }
 
-    write("fakes/failing", "-pl embedded ");
+    write("fakes/failing", "-pl libraries/embedded ");
     Result result = start(environment, "test").result();
     assertThat(result.exitCode()).isEqualTo(1);
     assertThat(result.out()).containsPattern("embedded +FAILED").containsPattern("journal +passed");
+  }
+
+  @Test
+  void findsAModuleByItsNameOrItsDirectory() throws Exception {
+    assertThat(floe("dev", "test", "client").exitCode()).isZero();
+    assertThat(floe("dev", "test", "libraries/client/").exitCode()).isZero();
+    Result unknown = floe("dev", "test", "clients");
+
+    assertThat(noted("builds")).hasSize(2).allMatch(call -> call.contains("-pl libraries/client "));
+    assertThat(unknown.exitCode()).isEqualTo(1);
+    assertThat(unknown.err()).startsWith("floe: there is no module 'clients'").contains("base/api");
+  }
+
+  @Test
+  void buildsAgainWhenAModuleInAGroupChanges() throws Exception {
+    Path grouped = write("checkout/services/gateway/src/main/java/Gateway.java", "");
+    floe("topic", "list");
+    Files.setLastModifiedTime(grouped, FileTime.from(Instant.now()));
+
+    floe("topic", "list");
+
+    assertThat(builds()).isEqualTo(2);
   }
 
   @Test

@@ -1,0 +1,33 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.floe</groupId>
+    <artifactId>floe</artifactId>
+    <version>0.3.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>floe-streams</artifactId>
+  <name>floe-streams</name>
+  <description>Pekko Streams sources, flows and sinks for a Floe cluster, over TCP.</description>
+
+  <properties>
+    <!-- Applications load this module through floe-streams, on JDK 17 and later. -->
+    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <floe.test.jit>1</floe.test.jit>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-api</artifactId></dependency>
+    <dependency><groupId>com.ongres.scram</groupId><artifactId>scram-common</artifactId></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream-typed_${scala.suffix}</artifactId></dependency>
+    <!-- Only for ClientSettings.member. -->
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-typed_${scala.suffix}</artifactId><optional>true</optional></dependency>
+    <!-- Only for those who use Json. -->
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><optional>true</optional></dependency>
+  </dependencies>
+</project>
