@@ -19,6 +19,8 @@
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <floe.test.jit>1</floe.test.jit>
+    <floe.test.concurrent>true</floe.test.concurrent>
+    <floe.test.threads>3</floe.test.threads>
   </properties>
 
   <dependencies>
@@ -29,5 +31,12 @@
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-typed_${scala.suffix}</artifactId><optional>true</optional></dependency>
     <!-- Only for those who use Json. -->
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><optional>true</optional></dependency>
+    <!-- The tests run each stage in the process, and again over the native listener. -->
+    <dependency><groupId>io.floe</groupId><artifactId>floe-server</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-test-support</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.reactivestreams</groupId><artifactId>reactive-streams-tck</artifactId><scope>test</scope></dependency>
+    <!-- The partitioner is checked against Kafka's own. -->
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -16,10 +16,15 @@
 
   <properties>
     <floe.test.jit>1</floe.test.jit>
+    <floe.test.concurrent>true</floe.test.concurrent>
+    <floe.test.threads>3</floe.test.threads>
   </properties>
 
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-actors</artifactId></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-test-support</artifactId><scope>test</scope></dependency>
+    <!-- The SCRAM login is checked against Kafka's client. -->
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

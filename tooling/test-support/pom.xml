@@ -16,8 +16,13 @@
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
   <dependencies>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-api</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-consensus</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-storage-io</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>compile</scope></dependency>
+    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>compile</scope></dependency>
+    <!-- Only for SecuredLog. -->
+    <dependency><groupId>io.floe</groupId><artifactId>floe-security</artifactId><optional>true</optional></dependency>
   </dependencies>
 </project>

@@ -13,11 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class LibraryCatalogTest {
-  private static final Path LICENSES = Launcher.home().resolve("tooling/distribution/src/main/licenses");
+  private static final Path LICENSES =
+      Launcher.home().resolve("tooling/distribution/src/main/licenses");
 
   /// The test libraries, by their directories in a Maven repository.
   private static final String NOT_SHIPPED =
-      ".*/(junit|opentest4j|apiguardian|assertj|bytebuddy|surefire)/.*";
+      ".*/(junit|opentest4j|apiguardian|assertj|awaitility|hamcrest|bytebuddy|surefire)/.*";
 
   private final LibraryCatalog catalog = new LibraryCatalog(LICENSES);
 
