@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.HostPort;
-import io.floe.client.internal.connection.RemoteLog;
-import io.floe.client.internal.connection.RemoteSettings;
 import io.floe.client.testkit.FloeTestKit;
 import io.floe.security.setup.ClusterSecrets;
 import java.nio.file.Path;

@@ -13,7 +13,6 @@ import io.floe.client.ConsumerMessage.TransactionalMessage;
 import io.floe.client.ConsumerMessage.TransactionalOffset;
 import io.floe.client.ProducerMessage.Envelope;
 import io.floe.client.TransactionalException.Reason;
-import io.floe.client.internal.group.GroupSession;
 import io.floe.model.transaction.ProducerIdentity;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,6 @@
 package io.floe.client;
 
 import io.floe.actors.log.LogService;
-import io.floe.client.internal.connection.InNodeLog;
-import io.floe.client.internal.connection.LogClient;
 
 /// A cluster's log as sources, flows and sinks use it: inside a node's process ([#of]), or over TCP
 /// ([ClientSettings]).

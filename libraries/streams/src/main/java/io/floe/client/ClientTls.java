@@ -1,7 +1,6 @@
 package io.floe.client;
 
 import io.floe.api.tls.TlsFiles;
-import io.floe.client.internal.connection.FileContexts;
 import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;

@@ -2,10 +2,6 @@ package io.floe.client;
 
 import io.floe.client.ConsumerMessage.CommittableMessage;
 import io.floe.client.ConsumerMessage.CommittableOffset;
-import io.floe.client.internal.consumer.RecordDecoder;
-import io.floe.client.internal.consumer.SourceStage;
-import io.floe.client.internal.group.GroupSession;
-import io.floe.client.internal.group.OwnedPartition;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
 

@@ -2,11 +2,6 @@ package io.floe.client;
 
 import io.floe.client.ConsumerMessage.CommittableMessage;
 import io.floe.client.ConsumerMessage.CommittableOffset;
-import io.floe.client.internal.consumer.PartitionedSourceStage;
-import io.floe.client.internal.consumer.RecordDecoder;
-import io.floe.client.internal.consumer.SourceRun;
-import io.floe.client.internal.consumer.SourceStage;
-import io.floe.client.internal.group.GroupSession;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

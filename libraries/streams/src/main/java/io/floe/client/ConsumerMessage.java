@@ -1,9 +1,6 @@
 package io.floe.client;
 
 import io.floe.api.group.CommittedOffset;
-import io.floe.client.internal.group.EmittedOffset;
-import io.floe.client.internal.group.GroupSession;
-import io.floe.client.internal.group.OwnedPartition;
 import io.floe.model.Exhaustive;
 import java.util.ArrayList;
 import java.util.Collection;

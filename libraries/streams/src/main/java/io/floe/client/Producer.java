@@ -5,7 +5,6 @@ import io.floe.client.ProducerMessage.Envelope;
 import io.floe.client.ProducerMessage.Message;
 import io.floe.client.ProducerMessage.Result;
 import io.floe.client.ProducerMessage.Results;
-import io.floe.client.internal.producer.ProducerStage;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;

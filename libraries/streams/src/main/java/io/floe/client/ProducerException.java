@@ -29,6 +29,10 @@ public final class ProducerException extends RuntimeException {
   private final String topic;
   private final int partition;
 
+  ProducerException(Reason reason, String topic, int partition, String message) {
+    this(reason, topic, partition, message, null);
+  }
+
   ProducerException(
       Reason reason, String topic, int partition, String message, @Nullable Throwable cause) {
     super(

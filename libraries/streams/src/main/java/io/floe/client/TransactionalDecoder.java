@@ -2,12 +2,6 @@ package io.floe.client;
 
 import io.floe.client.ConsumerMessage.TransactionalMessage;
 import io.floe.client.ConsumerMessage.TransactionalOffset;
-import io.floe.client.internal.consumer.RecordDecoder;
-import io.floe.client.internal.consumer.SourceStage;
-import io.floe.client.internal.group.EmittedOffset;
-import io.floe.client.internal.group.GroupSession;
-import io.floe.client.internal.group.OwnedPartition;
-import io.floe.client.internal.group.TransactionalOffsets;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;

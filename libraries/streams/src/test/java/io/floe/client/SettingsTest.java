@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import io.floe.client.internal.connection.RemoteLog;
-import io.floe.client.internal.connection.RemoteSettings;
 import io.floe.model.batch.Compression;
 import java.time.Duration;
 import java.util.List;
