@@ -39,6 +39,7 @@
     <module>services/gateway</module>
     <module>libraries/admin-client</module>
     <module>services/server</module>
+    <module>tooling/test-cluster</module>
     <module>services/http</module>
     <module>libraries/streams</module>
     <module>libraries/client</module>
@@ -206,6 +207,7 @@
       <dependency><groupId>io.floe</groupId><artifactId>floe-security</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-storage-io</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-test-support</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.floe</groupId><artifactId>floe-test-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-transport</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-consensus</artifactId><version>${project.version}</version></dependency>

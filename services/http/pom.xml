@@ -29,7 +29,7 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-admin-client</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.floe</groupId><artifactId>floe-server</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-test-cluster</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-gateway</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-test-support</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><scope>test</scope></dependency>

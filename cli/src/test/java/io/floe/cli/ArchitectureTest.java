@@ -78,7 +78,7 @@ final class ArchitectureTest {
   @Test
   void everyModuleHasRules() {
     assertThat(FLOE.stream().map(ArchitectureTest::moduleOf).distinct())
-        .filteredOn(module -> !module.equals("test-support"))
+        .filteredOn(module -> !Set.of("test-support", "test-cluster").contains(module))
         .containsExactlyInAnyOrderElementsOf(ALLOWED.keySet());
   }
 

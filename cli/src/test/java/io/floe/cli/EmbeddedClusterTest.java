@@ -6,7 +6,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
-import io.floe.actors.node.NodeConfig;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.TopicDescription;
 import io.floe.cli.start.RunningNode;
@@ -22,7 +21,7 @@ import io.floe.client.Subscriptions;
 import io.floe.client.embedded.EmbeddedFloe;
 import io.floe.client.embedded.EmbeddedFloeSettings;
 import io.floe.model.NodeId;
-import io.floe.server.ServerSettings;
+import io.floe.testcluster.InProcessCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -49,18 +48,8 @@ final class EmbeddedClusterTest {
 
   /// `floe start --node-id 1 --cluster ADDRESS --seeds ADDRESS --kafka 127.0.0.1:0`.
   private RunningNode floeStart(HostPort address) {
-    HostPort anyPort = new HostPort(address.host(), 0);
     return RunningNode.start(
-        new ServerSettings(
-                dir.resolve("started"),
-                1,
-                address,
-                List.of(address),
-                false,
-                anyPort,
-                true,
-                NodeConfig.of(PATIENT))
-            .withKafka(anyPort));
+        InProcessCluster.serverSettings(dir.resolve("started"), 1, List.of(address), PATIENT));
   }
 
   @Test

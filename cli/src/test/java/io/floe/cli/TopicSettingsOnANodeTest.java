@@ -4,9 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.HostPort;
-import io.floe.actors.node.NodeConfig;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ConsumeOptions;
 import io.floe.adminclient.RemoteRecords;
@@ -35,12 +33,11 @@ import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.Compression;
 import io.floe.server.Server;
-import io.floe.server.ServerSettings;
+import io.floe.testcluster.InProcessCluster;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,34 +51,21 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// `LogAppendTime` and `compression.type` through every listener of a real node.
 @SuppressWarnings("NullAway.Init")
 final class TopicSettingsOnANodeTest {
   private static final long LONG_AGO = 5;
 
-  @TempDir static Path directory;
+  private static InProcessCluster nodes;
   private static Server server;
   private static ActorSystem<?> system;
   private static ClusterConnection cluster;
 
   @BeforeAll
-  static void startNode() throws Exception {
-    HostPort any = new HostPort("127.0.0.1", 0);
-    server =
-        Server.start(
-            new ServerSettings(
-                    directory,
-                    null,
-                    any,
-                    List.of(),
-                    false,
-                    any,
-                    true,
-                    NodeConfig.of(ConfigFactory.empty()))
-                .withKafka(any)
-                .withWalrus(any.toString()));
+  static void startNode() {
+    nodes = InProcessCluster.startAlone("floe.walrus.listen = \"127.0.0.1:0\"");
+    server = nodes.server(1);
     system = server.node().system();
     cluster = ClusterConnection.connect(String.valueOf(server.listeners().kafka()));
   }
@@ -89,7 +73,7 @@ final class TopicSettingsOnANodeTest {
   @AfterAll
   static void stopNode() {
     cluster.close();
-    server.close();
+    nodes.close();
   }
 
   @Test

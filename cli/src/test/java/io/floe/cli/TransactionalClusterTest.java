@@ -2,11 +2,9 @@ package io.floe.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.floe.actors.node.FreePorts;
+import io.floe.adminclient.ClusterConnection;
 import io.floe.api.Caller;
-import io.floe.api.log.Log;
 import io.floe.client.ClientLog;
 import io.floe.client.ClientSettings;
 import io.floe.client.Consumer;
@@ -23,19 +21,16 @@ import io.floe.client.Subscriptions;
 import io.floe.client.TransactionSettings;
 import io.floe.client.Transactional;
 import io.floe.client.TransactionalException;
-import io.floe.client.embedded.EmbeddedFloe;
-import io.floe.client.embedded.EmbeddedFloeSettings;
 import io.floe.model.NodeId;
-import java.nio.file.Path;
+import io.floe.testcluster.InProcessCluster;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -51,7 +46,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Transactional streams on three nodes copy each record exactly once, through failures of
 /// instances and of a node.
@@ -60,17 +54,14 @@ final class TransactionalClusterTest {
   private static final int PARTITIONS = 6;
   private static final Duration BACKOFF = Duration.ofMillis(100);
   private static final String END = "end";
-  private static final Config SMALL =
-      ConfigFactory.parseString(
-          """
-          floe.store { tail-cache-bytes = 16MiB, hot-file-bytes = 1MiB, pool-files-max = 0 }
-          floe.groups.partitions = 1
-          floe.transactions.partitions = 1
-          """);
+  private static final String SMALL =
+      """
+      floe.store { tail-cache-bytes = 16MiB, hot-file-bytes = 1MiB, pool-files-max = 0 }
+      floe.groups.partitions = 1
+      floe.transactions.partitions = 1
+      """;
 
-  @TempDir Path directory;
-
-  private final List<EmbeddedFloe> nodes = new ArrayList<>();
+  private final InProcessCluster nodes = InProcessCluster.start(3, SMALL);
   private final ActorSystem<Void> system =
       ActorSystem.create(Behaviors.empty(), "application", ConfigFactory.load());
   private final List<String> output = new CopyOnWriteArrayList<>();
@@ -78,29 +69,19 @@ final class TransactionalClusterTest {
   private int written;
 
   @BeforeEach
-  void start() throws Exception {
-    String seed = "127.0.0.1:" + FreePorts.next();
-    for (int id = 1; id <= 3; id++) {
-      nodes.add(
-          EmbeddedFloe.start(
-              EmbeddedFloeSettings.of(directory.resolve("node-" + id))
-                  .withCluster(id, id == 1 ? seed : "127.0.0.1:0", seed)
-                  .withConfig(SMALL)));
+  void start() {
+    try (ClusterConnection admin = ClusterConnection.connect(nodes.bootstrap())) {
+      admin.topics().create("in", PARTITIONS, 3, Map.of());
+      admin.topics().create("out", PARTITIONS, 3, Map.of());
     }
-    Log first = nodes.getFirst().node().log().log();
-    eventually(() -> IntStream.rangeClosed(1, 3).allMatch(id -> first.isLive(new NodeId(id))));
-    nodes.getFirst().createTopic("in", PARTITIONS);
-    nodes.getFirst().createTopic("out", PARTITIONS);
-    tcp =
-        ClientSettings.connect(
-            nodes.stream().map(EmbeddedFloe::bootstrap).collect(Collectors.joining(",")));
+    tcp = ClientSettings.connect(nodes.nativeBootstrap());
   }
 
   @AfterEach
   void stop() {
     system.terminate();
     tcp.close();
-    nodes.parallelStream().forEach(EmbeddedFloe::close);
+    nodes.close();
   }
 
   @Test
@@ -128,16 +109,16 @@ final class TransactionalClusterTest {
     writeUntil(() -> crashes.get() >= 3);
 
     // An instance inside a node joins, and stays through the failover without a restart.
-    EmbeddedFloe coordinator = coordinator();
-    EmbeddedFloe other = nodes.get(coordinator.equals(nodes.getLast()) ? 0 : 2);
-    Instance b = new Instance(other.log(), "b", Duration.ofMillis(20));
+    int coordinator = coordinator();
+    ClientLog inNode = ClientLog.of(nodes.node(coordinator == 3 ? 1 : 3));
+    Instance b = new Instance(inNode, "b", Duration.ofMillis(20));
     writeUntil(() -> b.results.get() > 100);
-    nodes.remove(coordinator);
-    CompletableFuture<Void> stopped = CompletableFuture.runAsync(coordinator::close);
+    CompletableFuture<Void> stopped = CompletableFuture.runAsync(() -> nodes.stop(coordinator));
     writeUntil(stopped::isDone);
     int before = b.results.get();
     writeUntil(() -> b.results.get() > before + 100);
     b.control.drainAndShutdown(Runnable::run).toCompletableFuture().get();
+    inNode.close();
 
     // A duplicate would come before its partition's last record.
     produce(
@@ -217,17 +198,10 @@ final class TransactionalClusterTest {
                 new TransactionSettings(commitInterval, Duration.ofMinutes(10))));
   }
 
-  private EmbeddedFloe coordinator() throws Exception {
+  private int coordinator() throws Exception {
     NodeId id =
-        nodes
-            .getFirst()
-            .node()
-            .log()
-            .transactions()
-            .findCoordinator(Caller.NODE, "b")
-            .toCompletableFuture()
-            .get();
-    return nodes.get(id.value() - 1);
+        nodes.node(1).transactions().findCoordinator(Caller.NODE, "b").toCompletableFuture().get();
+    return id.value();
   }
 
   private ConsumerSettings<String, String> consumer(ClientLog log) {

@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.typesafe.config.ConfigFactory;
-import io.floe.actors.node.HostPort;
-import io.floe.actors.node.NodeConfig;
+import io.floe.actors.node.FreePorts;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ConsumeOptions;
 import io.floe.adminclient.GroupDescription.Progress;
@@ -17,6 +16,7 @@ import io.floe.adminclient.RemoteRecord;
 import io.floe.cli.output.ExitCodes;
 import io.floe.cli.start.RunningNode;
 import io.floe.server.ServerSettings;
+import io.floe.testcluster.InProcessCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,19 +46,10 @@ final class TypedCommandsTest {
 
   @BeforeAll
   static void startNode() {
-    HostPort any = new HostPort("127.0.0.1", 0);
     node =
         RunningNode.start(
-            new ServerSettings(
-                    dir.resolve("data"),
-                    null,
-                    any,
-                    List.of(),
-                    false,
-                    any,
-                    true,
-                    NodeConfig.of(ConfigFactory.empty()))
-                .withKafka(any)
+            InProcessCluster.serverSettings(
+                    dir.resolve("data"), 1, FreePorts.addresses(1), ConfigFactory.empty())
                 .withNative(ServerSettings.OFF));
     log = ClusterConnection.connect(node.ready().kafka());
   }

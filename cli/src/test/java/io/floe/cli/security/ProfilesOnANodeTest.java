@@ -15,7 +15,6 @@ import com.nimbusds.jwt.SignedJWT;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.HostPort;
-import io.floe.actors.node.NodeConfig;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ConsumeOptions;
 import io.floe.adminclient.LoadGenerator;
@@ -30,8 +29,7 @@ import io.floe.model.security.AclOperation;
 import io.floe.model.security.Resource;
 import io.floe.security.setup.ClientProfiles;
 import io.floe.security.setup.ClusterSecrets;
-import io.floe.server.Server;
-import io.floe.server.ServerSettings;
+import io.floe.testcluster.InProcessCluster;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -64,7 +62,7 @@ final class ProfilesOnANodeTest {
 
   @TempDir static Path dir;
   private static ECKey issuerKey;
-  private static Server server;
+  private static InProcessCluster nodes;
   private static ClusterConnection admin;
 
   @BeforeAll
@@ -75,6 +73,7 @@ final class ProfilesOnANodeTest {
         ConfigFactory.parseString(
                 """
                 floe.security.oauth { jwks-url = "%s", issuer = tests, audience = floe }
+                floe.native.listen = off
                 floe.gateway.listeners {
                   open { listen-port = 0, security { tls = off, principal = "User:guest" } }
                   sasl { listen-port = 0, security.tls = off }
@@ -83,31 +82,18 @@ final class ProfilesOnANodeTest {
                 """
                     .formatted(keys.toUri()))
             .withFallback(SECRETS.writeNode(dir.resolve("node"), List.of("127.0.0.1")));
-    HostPort any = new HostPort("127.0.0.1", 0);
-    server =
-        Server.start(
-            new ServerSettings(
-                    dir.resolve("data"),
-                    null,
-                    any,
-                    List.of(),
-                    false,
-                    any,
-                    true,
-                    NodeConfig.of(config))
-                .withKafka(any)
-                .withNative(ServerSettings.OFF));
+    nodes = InProcessCluster.startAlone((_, _) -> config);
     admin = connect(SECURED, scram("admin", SECRETS.password()));
   }
 
   @AfterAll
   static void stopNode() {
     admin.close();
-    server.close();
+    nodes.close();
   }
 
   private static HostPort address(String listener) {
-    return server.listeners().kafkaListeners().stream()
+    return nodes.server(1).listeners().kafkaListeners().stream()
         .filter(each -> each.advertised().listener().equalsIgnoreCase(listener))
         .findAny()
         .orElseThrow()

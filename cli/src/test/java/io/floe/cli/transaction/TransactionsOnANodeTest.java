@@ -3,17 +3,11 @@ package io.floe.cli.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import io.floe.actors.node.HostPort;
-import io.floe.actors.node.NodeConfig;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.TransactionAdmin;
 import io.floe.adminclient.TransactionDetails;
 import io.floe.adminclient.TransactionSummary;
-import io.floe.server.Server;
-import io.floe.server.ServerSettings;
-import java.nio.file.Path;
+import io.floe.testcluster.InProcessCluster;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -22,23 +16,16 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// What `floe transaction` finds on a real node.
 @Tag("full")
 final class TransactionsOnANodeTest {
   @Test
-  void listsAndDescribesTransactionsAsTheyBeginAndEnd(@TempDir Path directory) throws Exception {
-    HostPort any = new HostPort("127.0.0.1", 0);
-    Config config = NodeConfig.of(ConfigFactory.empty());
-    ServerSettings settings =
-        new ServerSettings(directory, null, any, List.of(), false, any, true, config)
-            .withKafka(any)
-            .withNative(ServerSettings.OFF);
-    try (Server server = Server.start(settings);
-        ClusterConnection cluster = ClusterConnection.connect(address(server));
-        KafkaProducer<String, String> idle = producer(server, "idle");
-        KafkaProducer<String, String> busy = producer(server, "busy")) {
+  void listsAndDescribesTransactionsAsTheyBeginAndEnd() throws Exception {
+    try (InProcessCluster nodes = InProcessCluster.startAlone("floe.native.listen = off");
+        ClusterConnection cluster = ClusterConnection.connect(nodes.bootstrap());
+        KafkaProducer<String, String> idle = producer(nodes, "idle");
+        KafkaProducer<String, String> busy = producer(nodes, "busy")) {
       TransactionAdmin admin = cluster.transactions();
       assertThat(list(admin, null)).isEmpty();
       cluster.topics().create("invoices", 3, 1, Map.of());
@@ -83,15 +70,11 @@ final class TransactionsOnANodeTest {
     return admin.list(filter.states(), filter.minAgeMillis());
   }
 
-  private static String address(Server server) {
-    return String.valueOf(server.listeners().kafka());
-  }
-
-  private static KafkaProducer<String, String> producer(Server server, String id) {
+  private static KafkaProducer<String, String> producer(InProcessCluster nodes, String id) {
     return new KafkaProducer<>(
         Map.of(
             "bootstrap.servers",
-            address(server),
+            nodes.bootstrap(),
             "transactional.id",
             id,
             "transaction.timeout.ms",

@@ -1,4 +1,4 @@
-package io.floe.server;
+package io.floe.cli.security;
 
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;

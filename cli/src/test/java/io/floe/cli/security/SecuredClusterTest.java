@@ -1,7 +1,7 @@
-package io.floe.server;
+package io.floe.cli.security;
 
-import static io.floe.server.TappedCluster.HOST;
-import static io.floe.server.TappedCluster.await;
+import static io.floe.cli.security.TappedCluster.HOST;
+import static io.floe.cli.security.TappedCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -23,6 +23,8 @@ import io.floe.model.metrics.DurationHistogram;
 import io.floe.security.setup.CertificateAuthority;
 import io.floe.security.setup.ClusterSecrets;
 import io.floe.security.setup.PrivateFiles;
+import io.floe.server.Server;
+import io.floe.server.ServerSettings;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -100,7 +102,7 @@ final class SecuredClusterTest {
   @Test
   void rotatesCertificatesCaAndDataKeyUnderLoadAndShowsNoMarker() throws Exception {
     AtomicBoolean isDone = new AtomicBoolean();
-    try (TappedCluster cluster = new TappedCluster(directory, 3, id -> secured(secrets, id));
+    try (TappedCluster cluster = new TappedCluster(3, id -> secured(secrets, id));
         ExecutorService writers = Executors.newCachedThreadPool()) {
       List<PartitionId> partitions = cluster.createTopic(TOPIC);
       List<Future<?>> load = new ArrayList<>();
@@ -121,7 +123,7 @@ final class SecuredClusterTest {
         await("" + record, () -> cluster.read(record.partition(), record.offset()) != null);
         assertThat(cluster.read(record.partition(), record.offset())).isEqualTo(record.value());
       }
-      assertThat(cluster.nodes)
+      assertThat(cluster.servers())
           .noneMatch(node -> node.node().whenFailed().toCompletableFuture().isDone());
       assertThat(cluster.dataTraffic().length()).isGreaterThan(acked.size() * RECORD.length());
       for (String traffic : List.of(cluster.clusterTraffic(), cluster.dataTraffic())) {
@@ -165,7 +167,7 @@ final class SecuredClusterTest {
         at ->
             next.issue(HOST, List.of(HOST), true, expiry)
                 .write(at.resolve("node.pem"), at.resolve("node.key")));
-    assertThat(cluster.nodes)
+    assertThat(cluster.servers())
         .allMatch(node -> expiries(node).get("cluster") == expiry.getEpochSecond());
 
     try (SSLSocket open = connect(port, oldNode)) {
@@ -219,10 +221,8 @@ final class SecuredClusterTest {
   /// Also shows that the taps would see a marker.
   @Test
   void nodesThatCannotJoinLogWhy() throws Exception {
-    try (TappedCluster plain =
-            new TappedCluster(directory.resolve("plain"), 2, _ -> ConfigFactory.empty());
-        TappedCluster secure =
-            new TappedCluster(directory.resolve("secure"), 1, id -> secured(secrets, id));
+    try (TappedCluster plain = new TappedCluster(2, _ -> ConfigFactory.empty());
+        TappedCluster secure = new TappedCluster(1, id -> secured(secrets, id));
         ExecutorService joiners = Executors.newCachedThreadPool()) {
       ClusterSecrets foreign = ClusterSecrets.create();
       Config trusting = secured(foreign, 5);
@@ -253,8 +253,8 @@ final class SecuredClusterTest {
                       .anyMatch(line -> line.startsWith("Cannot join") && line.contains(cause)));
         }
         assertThat(log).noneMatch(line -> line.matches("node \\d joined"));
-        assertThat(secure.nodes.getFirst().api().log().metadata().nodes()).hasSize(1);
-        assertThat(plain.nodes.getFirst().api().log().metadata().nodes()).hasSize(2);
+        assertThat(secure.server(1).api().log().metadata().nodes()).hasSize(1);
+        assertThat(plain.server(1).api().log().metadata().nodes()).hasSize(2);
       } finally {
         joiners.shutdownNow();
       }

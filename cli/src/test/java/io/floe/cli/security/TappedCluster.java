@@ -1,10 +1,10 @@
-package io.floe.server;
+package io.floe.cli.security;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
-import io.floe.actors.node.NodeConfig;
+import io.floe.actors.node.NodeStartException;
 import io.floe.api.Caller;
 import io.floe.api.admin.TopicSpec;
 import io.floe.api.log.AppendResult;
@@ -17,20 +17,19 @@ import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.BatchValidation;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordCursor;
+import io.floe.server.Server;
+import io.floe.server.ServerSettings;
+import io.floe.testcluster.InProcessCluster;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -39,65 +38,55 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Nodes in this process that reach each other only through [Tap]s.
-final class TappedCluster implements AutoCloseable {
+final class TappedCluster extends InProcessCluster {
   static final String HOST = "127.0.0.1";
 
   /// [FreePorts] holds the UDP port of each number on [#HOST].
   private static final String DATA_HOST = "127.0.0.2";
 
-  final List<Server> nodes = new CopyOnWriteArrayList<>();
   final List<HostPort> seeds = new ArrayList<>();
   private final List<Tap> clusterTaps = new ArrayList<>();
   private final List<Tap> dataTaps = new ArrayList<>();
 
-  /// Returns when all nodes know each other.
+  /// Returns when the cluster has formed.
   ///
   /// @param settings of the node with an id
-  TappedCluster(Path directory, int size, IntFunction<Config> settings) throws Exception {
-    List<HostPort> cluster = FreePorts.addresses(size);
-    List<HostPort> data = new ArrayList<>();
-    for (int i = 0; i < size; i++) {
-      clusterTaps.add(Tap.tcp(cluster.get(i).port()));
-      data.add(new HostPort(DATA_HOST, cluster.get(i).port()));
-      dataTaps.add(Tap.udp(new InetSocketAddress(DATA_HOST, data.get(i).port())));
-      seeds.add(new HostPort(HOST, clusterTaps.get(i).port()));
+  TappedCluster(int size, IntFunction<Config> settings) throws IOException {
+    super(size, (id, _) -> settings.apply(id));
+    for (HostPort address : addresses()) {
+      clusterTaps.add(Tap.tcp(address.port()));
+      dataTaps.add(Tap.udp(new InetSocketAddress(DATA_HOST, address.port())));
+      seeds.add(new HostPort(HOST, clusterTaps.getLast().port()));
     }
-    try (ExecutorService starters = Executors.newCachedThreadPool()) {
-      List<Future<Boolean>> starts = new ArrayList<>();
-      for (int i = 0; i < size; i++) {
-        Config advertised =
-            ConfigFactory.parseMap(
-                Map.of(
-                    "floe.cluster.advertised-port",
-                    clusterTaps.get(i).port(),
-                    "floe.replication.advertised-host",
-                    HOST,
-                    "floe.replication.advertised-port",
-                    dataTaps.get(i).port()));
-        ServerSettings node =
-            new ServerSettings(
-                directory.resolve("node-" + (i + 1)),
-                i + 1,
-                cluster.get(i),
-                seeds,
-                false,
-                data.get(i),
-                false,
-                NodeConfig.of(advertised.withFallback(settings.apply(i + 1))));
-        starts.add(starters.submit(() -> nodes.add(Server.start(node))));
-      }
-      for (Future<Boolean> start : starts) {
-        start.get();
-      }
-    }
-    await(
-        "all nodes",
-        () ->
-            nodes.stream()
-                .allMatch(
-                    node ->
-                        node.node().isMember()
-                            && node.api().log().metadata().nodes().size() == size));
+    form();
+  }
+
+  @Override
+  protected Server launch(int id, ServerSettings direct) throws NodeStartException, IOException {
+    Config advertised =
+        ConfigFactory.parseMap(
+            Map.of(
+                "floe.cluster.advertised-port",
+                clusterTaps.get(id - 1).port(),
+                "floe.replication.advertised-host",
+                HOST,
+                "floe.replication.advertised-port",
+                dataTaps.get(id - 1).port()));
+    return super.launch(
+        id,
+        new ServerSettings(
+            direct.dataDir(),
+            id,
+            direct.cluster(),
+            seeds,
+            false,
+            new HostPort(DATA_HOST, direct.cluster().port()),
+            false,
+            advertised.withFallback(direct.config())));
+  }
+
+  List<Server> servers() {
+    return running().stream().map(this::server).toList();
   }
 
   static void await(String what, BooleanSupplier condition) {
@@ -112,14 +101,13 @@ final class TappedCluster implements AutoCloseable {
 
   /// Has a replica on every node, and a leader on each.
   List<PartitionId> createTopic(String name) {
-    int size = nodes.size();
-    Log log = nodes.getFirst().api().log();
+    int size = running().size();
+    Log log = server(1).api().log();
     await(
         "the topic " + name,
         () -> {
           // The outcome is unknown while the nodes elect a leader.
-          nodes
-              .getFirst()
+          server(1)
               .api()
               .admin()
               .createTopic(Caller.MEMBER, TopicSpec.of(name, size, size, Map.of()), false)
@@ -136,7 +124,7 @@ final class TappedCluster implements AutoCloseable {
   }
 
   private @Nullable PartitionLog leader(PartitionId partition) {
-    return nodes.stream()
+    return servers().stream()
         .map(node -> node.api().log().partition(Caller.MEMBER, partition))
         .filter(Objects::nonNull)
         .findAny()
@@ -185,13 +173,15 @@ final class TappedCluster implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
-    try (ExecutorService closers = Executors.newCachedThreadPool()) {
-      nodes.forEach(node -> closers.execute(node::close));
-    }
-    for (int i = 0; i < clusterTaps.size(); i++) {
-      clusterTaps.get(i).close();
-      dataTaps.get(i).close();
+  public void close() {
+    super.close();
+    try {
+      for (int i = 0; i < clusterTaps.size(); i++) {
+        clusterTaps.get(i).close();
+        dataTaps.get(i).close();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 }
