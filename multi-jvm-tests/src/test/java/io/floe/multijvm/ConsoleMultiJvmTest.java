@@ -12,7 +12,11 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -92,6 +96,74 @@ final class ConsoleMultiJvmTest {
     browser.click("Delete topic");
     browser.awaitText("h1", "Topics");
     eventually(() -> assertThat(CONSOLE.cluster().topics(1)).doesNotContain("invoices"));
+  }
+
+  @Test
+  void createsACompactedTopicAndCompactsIt() throws Exception {
+    CONSOLE.open("topics");
+    browser.click("Create topic");
+    browser.type("Name", "prices");
+    browser.choose("Keep records for", "1 hour");
+    browser.choose("Cleanup policy", "Compact");
+    assertThat(browser.text("dialog")).doesNotContain("Keep records for");
+    browser.click("Create");
+    browser.awaitText("main", "prices", "No records", "No pass yet");
+    assertThat(ownSettings("prices")).isEqualTo(Map.of("cleanup.policy", "compact"));
+
+    CONSOLE.expectFailedRequests("/v1/topics/prices/records", "400|422");
+    browser.click("Produce");
+    browser.type("Value", "no key");
+    browser.click("Produce");
+    browser.awaitText("dialog [role=alert]", "compacted", "key");
+
+    CONSOLE.produce(
+        List.of(
+            new ProducerRecord<>("prices", utf8("tea"), utf8("3")),
+            new ProducerRecord<>("prices", utf8("coffee"), utf8("4")),
+            new ProducerRecord<>("prices", utf8("tea"), utf8("5"))));
+    CONSOLE.open("topics/prices");
+    browser.awaitColumn("Records", "Value", List.of("5", "4", "3"));
+    browser.click("Compact now");
+    browser.awaitText("dialog", "Dry run");
+    browser.click("Compact");
+    awaitNoDialog();
+    browser.awaitColumn("Compaction", "Clean offset", List.of("3"));
+    browser.awaitColumn("Compaction", "State", List.of("Idle"));
+    browser.click("Records");
+    browser.awaitColumn("Records", "Value", List.of("5", "4"));
+    assertThat(consume("prices", 2)).extracting(ConsumerRecord::offset).containsExactly(1L, 2L);
+  }
+
+  @Test
+  void showsTheDefaultCleanupPolicyAndSetsOnlyWhatWasChosen() throws Exception {
+    alterDefaultPolicy(AlterConfigOp.OpType.SET, "compact");
+    try {
+      CONSOLE.open("topics");
+      browser.click("Create topic");
+      browser.awaitText("dialog", "Default (compact)");
+      assertThat(browser.text("dialog")).doesNotContain("Keep records for");
+      browser.type("Name", "inherited");
+      browser.click("Create");
+      browser.awaitText("main", "inherited", "Compact now");
+      assertThat(ownSettings("inherited")).isEmpty();
+
+      CONSOLE.expectFailedRequests("/v1/topics", "409");
+      CONSOLE.open("topics");
+      browser.click("Create topic");
+      browser.type("Name", "inherited");
+      browser.choose("Cleanup policy", "Compact and delete old records");
+      browser.awaitText("dialog", "Default (7 d)");
+      browser.choose("Keep records for", "1 hour");
+      browser.click("Create");
+      browser.awaitText("dialog [role=alert]", "inherited", "exists");
+      browser.type("Name", "chosen");
+      browser.click("Create");
+      browser.awaitText("main", "chosen", "Compact now");
+      assertThat(ownSettings("chosen"))
+          .isEqualTo(Map.of("cleanup.policy", "compact,delete", "retention.ms", "3600000"));
+    } finally {
+      alterDefaultPolicy(AlterConfigOp.OpType.DELETE, "delete");
+    }
   }
 
   @Test
@@ -462,7 +534,6 @@ final class ConsoleMultiJvmTest {
     browser.awaitText("main", "No record has this offset");
   }
 
-  /// The check that follows every test must notice each kind of error.
   @Test
   void saysThatAclsAreNotEnforcedAndOffersNoLogout() throws Exception {
     CONSOLE.open("acls");
@@ -470,6 +541,7 @@ final class ConsoleMultiJvmTest {
     assertThat(browser.text(".account")).isEmpty();
   }
 
+  /// The check that follows every test must notice each kind of error.
   @Test
   void aBrowserErrorFailsATest() throws Exception {
     CONSOLE.open("nodes");
@@ -573,6 +645,36 @@ final class ConsoleMultiJvmTest {
   private static int partitionsOf(String topic) throws Exception {
     var topics = CONSOLE.admin().describeTopics(List.of(topic)).allTopicNames().get();
     return topics.get(topic).partitions().size();
+  }
+
+  /// The settings of a topic that do not come from a default.
+  private static Map<String, String> ownSettings(String topic) throws Exception {
+    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    List<Config> described = new ArrayList<>();
+    // The node that answers may not know a new topic yet.
+    eventually(
+        () ->
+            described.addAll(
+                CONSOLE.admin().describeConfigs(List.of(resource)).all().get().values()));
+    return described.getFirst().entries().stream()
+        .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+        .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
+  }
+
+  /// Returns when every node has `policy` as its default.
+  private static void alterDefaultPolicy(AlterConfigOp.OpType type, String policy)
+      throws Exception {
+    ConfigResource cluster = new ConfigResource(ConfigResource.Type.BROKER, "");
+    var change = new AlterConfigOp(new ConfigEntry("log.cleanup.policy", policy), type);
+    CONSOLE.admin().incrementalAlterConfigs(Map.of(cluster, List.of(change))).all().get();
+    for (String id : List.of("1", "2", "3")) {
+      ConfigResource node = new ConfigResource(ConfigResource.Type.BROKER, id);
+      eventually(
+          () -> {
+            var settings = CONSOLE.admin().describeConfigs(List.of(node)).all().get().get(node);
+            assertThat(settings.get("log.cleanup.policy").value()).isEqualTo(policy);
+          });
+    }
   }
 
   private static long committed(String group, String topic) throws Exception {

@@ -1,8 +1,10 @@
 // Creating, growing and deleting a topic.
 
-import { api } from '../../lib/api.js';
+import { api, Problem } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
+import { duration } from '../../lib/format.js';
 import { href } from '../../lib/location.js';
+import { mayOnCluster } from '../../lib/session.js';
 import { changeDialog } from '../../ui/change.js';
 import { field, input, numberIn, select } from '../../ui/controls.js';
 import { formDialog } from '../../ui/dialog.js';
@@ -13,20 +15,14 @@ export function createTopic() {
   const name = input('name', { required: true });
   const partitions = input('partitions', { type: 'number', min: 1, value: 1, required: true });
   const replicationFactor = input('replicationFactor', { type: 'number', min: 1, placeholder: 'Default' });
-  const retention = select('retention', [
-    ['', 'Default'],
-    [String(HOUR_MILLIS), '1 hour'],
-    [String(24 * HOUR_MILLIS), '1 day'],
-    [String(7 * 24 * HOUR_MILLIS), '7 days'],
-    [String(30 * 24 * HOUR_MILLIS), '30 days'],
-    ['-1', 'Forever'],
-  ]);
+  const cleanup = cleanupFields();
   formDialog({
     title: 'Create topic',
     content: [
       field('Name', name, 'Letters, digits, dots, underscores and hyphens.'),
       h('div', { class: 'field-row' }, field('Partitions', partitions), field('Replication factor', replicationFactor)),
-      field('Keep records for', retention, 'You can change this and all other settings later.'),
+      cleanup.fields,
+      h('p', { class: 'hint' }, 'You can change the topic’s settings later.'),
     ],
     submitLabel: 'Create',
     submit: async () => {
@@ -35,13 +31,75 @@ export function createTopic() {
           name: name.value.trim(),
           partitions: numberIn(partitions),
           replicationFactor: numberIn(replicationFactor),
-          configs: retention.value === '' ? {} : { 'retention.ms': retention.value },
+          configs: cleanup.configs(),
         },
       });
       location.assign(href(['topics', topic.name]));
       return `Created topic ${topic.name}.`;
     },
   });
+}
+
+/**
+ * The fields for `cleanup.policy` and `retention.ms`. "Default" sets nothing, so the topic follows
+ * the cluster's default, also when that changes.
+ */
+function cleanupFields() {
+  const policy = select('configs.cleanup.policy', [
+    ['', 'Default'],
+    ['delete', 'Delete old records'],
+    ['compact', 'Compact'],
+    ['compact,delete', 'Compact and delete old records'],
+  ]);
+  const retention = select('configs.retention.ms', [
+    ['', 'Default'],
+    [String(HOUR_MILLIS), '1 hour'],
+    [String(24 * HOUR_MILLIS), '1 day'],
+    [String(7 * 24 * HOUR_MILLIS), '7 days'],
+    [String(30 * 24 * HOUR_MILLIS), '30 days'],
+    ['-1', 'Forever'],
+  ]);
+  const retentionField = field('Keep records for', retention);
+
+  // Retention has no effect without `delete`. While the default is unknown, it may have one.
+  let defaultPolicy = 'delete';
+  const update = () => {
+    retentionField.hidden = !(policy.value || defaultPolicy).includes('delete');
+  };
+  policy.addEventListener('change', update);
+  void topicDefaults().then((defaults) => {
+    for (const { name, value } of defaults) {
+      if (name === 'cleanup.policy') {
+        defaultPolicy = value;
+        policy.options[0].text = `Default (${value || 'none'})`;
+      } else if (name === 'retention.ms') {
+        retention.options[0].text = `Default (${Number(value) < 0 ? 'forever' : duration(Number(value) / 1000)})`;
+      }
+    }
+    update();
+  });
+
+  return {
+    fields: [
+      field('Cleanup policy', policy, 'A compacted topic keeps the latest record of each key, and refuses records without a key.'),
+      retentionField,
+    ],
+    configs: () => ({
+      ...(policy.value !== '' && { 'cleanup.policy': policy.value }),
+      ...(retention.value !== '' && !retentionField.hidden && { 'retention.ms': retention.value }),
+    }),
+  };
+}
+
+/** The cluster's topic defaults, or none if they cannot be read. A topic can be created without them. */
+async function topicDefaults() {
+  if (!mayOnCluster('describe_configs')) return [];
+  try {
+    return (await api('get', '/v1/topic-defaults', {})).configs;
+  } catch (error) {
+    if (error instanceof Problem) return [];
+    throw error;
+  }
 }
 
 /**
