@@ -1,16 +1,25 @@
 package io.floe.examples;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.client.Producer;
+import io.floe.client.ProducerRecord;
 import io.floe.client.embedded.EmbeddedFloe;
 import io.floe.client.testkit.FloeTestKit;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("replaces System.out")
 final class ExamplesTest {
   @TempDir Path dataDir;
 
@@ -37,6 +46,16 @@ final class ExamplesTest {
                   .toCompletableFuture()
                   .get(60, TimeUnit.SECONDS))
           .containsExactly("0: one", "1: two");
+      kit.createTopic("greetings", 1);
+      Source.from(
+              List.of(
+                  ProducerRecord.of("greetings", "alice", "hello"),
+                  ProducerRecord.of("greetings", "bob", "hi")))
+          .runWith(Producer.plainSink(kit.producerSettings()), kit.system())
+          .toCompletableFuture()
+          .get(60, TimeUnit.SECONDS);
+      assertThat(outputOf(() -> PrintGreetings.main(new String[] {kit.bootstrap()})))
+          .containsSubsequence("alice says hello", "bob says hi");
       kit.createTopic("lines", 1);
       Path file = dataDir.resolve("copy.txt");
       kit.write("lines", "a", "b", "c");
@@ -71,5 +90,17 @@ final class ExamplesTest {
     EmbeddedQueue.fill(dataDir);
     assertThat(EmbeddedQueue.bill(dataDir)).containsExactly("tea", "cup", "saucer");
     assertThat(EmbeddedQueue.bill(dataDir)).isEmpty();
+  }
+
+  private static List<String> outputOf(Runnable program) {
+    PrintStream standard = System.out;
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    System.setOut(new PrintStream(output, true, UTF_8));
+    try {
+      program.run();
+    } finally {
+      System.setOut(standard);
+    }
+    return output.toString(UTF_8).lines().toList();
   }
 }

@@ -21,6 +21,7 @@ final class ReadmeSnippetTest {
 
   @Test
   void theDocsShowTheExamplesVerbatim() throws IOException {
+    assertThat(compared(ROOT.resolve("README.md"))).isEqualTo(1);
     assertThat(compared(ROOT.resolve("docs/guides/pekko-streams.md"))).isEqualTo(5);
   }
 
