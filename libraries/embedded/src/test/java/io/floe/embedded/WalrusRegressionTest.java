@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What Walrus's library gets wrong, by the numbers of `docs/guides/from-walrus.md`.
+/// What Walrus's library gets wrong, by the numbers of `docs/internals/corner-cases.md`.
 class WalrusRegressionTest {
   @TempDir Path dir;
 

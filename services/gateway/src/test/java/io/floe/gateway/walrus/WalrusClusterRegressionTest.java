@@ -41,8 +41,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a Walrus cluster gets wrong, by the numbers of `docs/guides/from-walrus.md`, on three whole
-/// nodes with segments of ten entries.
+/// What a Walrus cluster gets wrong, by the numbers of `docs/internals/corner-cases.md`, on three
+/// whole nodes with segments of ten entries.
 @Tag("full")
 class WalrusClusterRegressionTest {
   private static final int ENTRIES = 10;

@@ -7,7 +7,7 @@ import io.floe.api.log.LogRead;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// What Walrus's listener gets wrong, by the numbers of `docs/guides/from-walrus.md`.
+/// What Walrus's listener gets wrong, by the numbers of `docs/internals/corner-cases.md`.
 class WalrusRegressionTest {
 
   /// The body of an oversized frame is taken for the next frames.
