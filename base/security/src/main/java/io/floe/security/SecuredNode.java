@@ -5,6 +5,7 @@ import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.Loggers;
+import io.floe.api.admin.tunnel.RouteService;
 import io.floe.api.group.Groups;
 import io.floe.api.log.Log;
 import io.floe.api.metrics.Metric;
@@ -52,6 +53,7 @@ public final class SecuredNode implements LogService, AutoCloseable {
   private final Log log;
   private final Admin admin;
   private volatile @Nullable Loggers loggers;
+  private volatile @Nullable RouteService routes;
 
   private SecuredNode(
       LogService node, Config config, Path dataDir, UnaryOperator<String> subjects) {
@@ -128,6 +130,16 @@ public final class SecuredNode implements LogService, AutoCloseable {
   @Override
   public @Nullable Loggers loggers() {
     return loggers;
+  }
+
+  @Override
+  public void provideRoutes(RouteService ofProcess) {
+    routes = ofProcess;
+  }
+
+  @Override
+  public @Nullable RouteService routes() {
+    return routes;
   }
 
   @Override

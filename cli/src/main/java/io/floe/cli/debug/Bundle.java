@@ -50,7 +50,7 @@ final class Bundle {
 
     ObjectNode manifest = JsonNodeFactory.instance.objectNode();
     manifest.put("createdAt", now.toEpochMilli());
-    manifest.put("address", client.address().toString());
+    manifest.put("address", client.address());
     manifest.set("node", process.get("node"));
     bundle.missing.forEach(manifest.putObject("missing")::put);
     bundle.files.put("manifest.json", pretty(manifest));

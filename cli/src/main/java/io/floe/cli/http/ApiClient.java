@@ -5,66 +5,45 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.floe.actors.node.HostPort;
 import io.floe.adminclient.Profile;
-import io.floe.adminclient.ProfileSecurity;
-import io.floe.adminclient.TlsProblems;
 import io.floe.cli.output.CommandFailure;
 import io.floe.http.rest.Json;
-import io.floe.http.rest.Problem;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
-import java.net.SocketTimeoutException;
-import java.net.URI;
 import java.net.URLEncoder;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.Objects;
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/// A client of one node's admin API. It uses [HttpURLConnection], which loads quickly and needs no
-/// module but `java.base`.
+/// A client of the admin API, over HTTP or through a Kafka listener.
 ///
-/// Thread-safety: any thread. Errors: [CommandFailure], with the node's own message if it has
-/// refused the request.
-public final class ApiClient {
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-
-  /// Longer than a node waits for another, so that its message comes first.
-  private static final Duration READ_TIMEOUT = Duration.ofSeconds(40);
-
-  private static final int BODY_BYTES_MAX = 64 << 20;
+/// Thread-safety: any thread over HTTP, else none. Errors: [CommandFailure], with the node's own
+/// message if it has refused the request; through a Kafka listener also `RemoteException`.
+public final class ApiClient implements AutoCloseable {
   private static final int PAGE_ITEMS = 1_000;
 
-  private final HostPort address;
-  private final String origin;
-  private final Profile profile;
-  private final @Nullable SSLSocketFactory sockets;
-  private final @Nullable String authorization;
+  private final String address;
+  private final Transport transport;
 
-  /// A client without TLS and without a login.
+  /// A client of an HTTP listener, without TLS and without a login.
   public ApiClient(HostPort address) {
     this(address, false, Profile.NONE);
   }
 
-  /// The profile's password or token is sent only over TLS.
+  /// A client of an HTTP listener. The profile's password or token is sent only over TLS.
   public ApiClient(HostPort address, boolean isTls, Profile profile) {
-    this.address = address;
-    this.origin = (isTls ? "https://" : "http://") + address;
-    this.profile = profile;
-    ProfileSecurity security = isTls ? profile.security() : null;
-    SSLContext tls = security == null ? null : security.tls();
-    this.sockets = tls == null ? null : tls.getSocketFactory();
-    this.authorization = security == null ? null : security.authorization();
+    this(address.toString(), new HttpTransport(address, isTls, profile));
   }
 
-  public HostPort address() {
+  private ApiClient(String address, Transport transport) {
+    this.address = address;
+    this.transport = transport;
+  }
+
+  /// A client of the routes that Kafka listeners serve. It must be closed.
+  public static ApiClient overKafka(String bootstrap, Profile profile) {
+    return new ApiClient(bootstrap, new KafkaTransport(bootstrap, profile));
+  }
+
+  /// The listener's address, or the bootstrap servers.
+  public String address() {
     return address;
   }
 
@@ -74,7 +53,7 @@ public final class ApiClient {
   }
 
   public byte[] bytes(String target) {
-    return exchange("GET", target, null);
+    return transport.exchange("GET", target, null);
   }
 
   public JsonNode get(String target) {
@@ -83,13 +62,14 @@ public final class ApiClient {
 
   /// Sends a request whose body, if it has one, is a record or map.
   public JsonNode send(String method, String target, @Nullable Object body) {
-    return object(exchange(method, target, body));
+    return transport.object(
+        transport.exchange(method, target, body == null ? null : Json.write(body)));
   }
 
   /// The first page of a list, with the items of all pages.
-  public JsonNode list(String path) {
-    String first = path + "?limit=" + PAGE_ITEMS;
-    ObjectNode all = object(bytes(first));
+  public JsonNode list(String target) {
+    String first = target + (target.contains("?") ? "&" : "?") + "limit=" + PAGE_ITEMS;
+    ObjectNode all = transport.object(bytes(first));
     if (!(all.get("items") instanceof ArrayNode items)) {
       throw notFloe("its list has no items");
     }
@@ -103,113 +83,22 @@ public final class ApiClient {
     return all;
   }
 
-  private byte[] exchange(String method, String target, @Nullable Object body) {
+  /// A response, or a part of one, as the record from which its route wrote it.
+  public <T> T read(JsonNode response, Class<T> type) {
     try {
-      HttpURLConnection connection =
-          (HttpURLConnection) URI.create(origin + target).toURL().openConnection();
-      secure(connection);
-      connection.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
-      connection.setReadTimeout((int) READ_TIMEOUT.toMillis());
-      connection.setInstanceFollowRedirects(false);
-      connection.setRequestMethod(method);
-      if (body != null) {
-        connection.setRequestProperty("Content-Type", Json.MEDIA_TYPE);
-        connection.setDoOutput(true);
-        try (OutputStream out = connection.getOutputStream()) {
-          out.write(Json.write(body));
-        }
-      }
-      return response(connection);
-    } catch (SSLException e) {
-      throw new CommandFailure(
-          TlsProblems.isPlaintextPeer(e)
-              ? "%s does not answer TLS; for a plaintext listener give --http http://%s"
-                  .formatted(origin, address)
-              : origin + ": " + TlsProblems.describe(e),
-          e);
-    } catch (IOException | IllegalArgumentException e) {
-      String reason =
-          switch (e) {
-            case UnknownHostException _ -> "unknown host";
-            case SocketTimeoutException _ -> "timed out";
-            default -> Objects.toString(e.getMessage(), e.toString());
-          };
-      throw new CommandFailure(
-          "no answer from %s (%s); --http takes the \"http\" address in a node's READY line"
-              .formatted(origin, reason),
-          e);
-    }
-  }
-
-  private void secure(HttpURLConnection connection) {
-    ProfileSecurity security = profile.security();
-    if (connection instanceof HttpsURLConnection https && sockets != null && security != null) {
-      https.setSSLSocketFactory(sockets);
-      if (!security.verifiesHost()) {
-        https.setHostnameVerifier((_, _) -> true);
-      }
-    }
-    if (authorization != null) {
-      connection.setRequestProperty("Authorization", authorization);
-    }
-  }
-
-  private byte[] response(HttpURLConnection connection) throws IOException {
-    int status = connection.getResponseCode();
-    if (status / 100 == 2) {
-      return read(connection.getInputStream());
-    }
-    if (status == HttpURLConnection.HTTP_UNAUTHORIZED) {
-      throw new CommandFailure(origin + loginProblem());
-    }
-    InputStream error = connection.getErrorStream();
-    if (error != null
-        && status == HttpURLConnection.HTTP_BAD_REQUEST
-        && Objects.toString(connection.getContentType()).startsWith("text/plain")
-        && new String(read(error), StandardCharsets.UTF_8).contains("uses TLS")) {
-      throw new CommandFailure(
-          address
-              + " uses TLS; give a client profile with --profile FILE or FLOE_PROFILE, and no http://");
-    }
-    if (error == null
-        || !Objects.toString(connection.getContentType()).startsWith(Problem.MEDIA_TYPE)) {
-      throw notFloe(status < 0 ? "it does not speak HTTP" : "HTTP status " + status);
-    }
-    throw new CommandFailure(object(read(error)).path("detail").asText("HTTP status " + status));
-  }
-
-  private String loginProblem() {
-    if (profile.file() == null) {
-      return " requires a login; give a client profile with --profile FILE or FLOE_PROFILE";
-    }
-    return authorization == null && profile.usesSasl()
-        ? " requires a login, but a password or token is sent only over TLS"
-        : " refused the login; check the credentials in profile " + profile.file();
-  }
-
-  private byte[] read(InputStream body) throws IOException {
-    try (body) {
-      byte[] bytes = body.readNBytes(BODY_BYTES_MAX + 1);
-      if (bytes.length > BODY_BYTES_MAX) {
-        throw notFloe("its response is larger than " + BODY_BYTES_MAX + " bytes");
-      }
-      return bytes;
-    }
-  }
-
-  private ObjectNode object(byte[] body) {
-    try {
-      if (Json.read(body, JsonNode.class) instanceof ObjectNode object) {
-        return object;
-      }
+      return Json.read(Json.write(response), type);
     } catch (UncheckedIOException _) {
-      // The message below covers it.
+      throw notFloe("its response is not a " + type.getSimpleName());
     }
-    throw notFloe("its response is not a JSON object");
   }
 
   /// The error for a server that answers, but not as a node does.
   public CommandFailure notFloe(String evidence) {
-    return new CommandFailure(origin + " is not Floe's admin API: " + evidence);
+    return transport.notFloe(evidence);
+  }
+
+  @Override
+  public void close() {
+    transport.close();
   }
 }

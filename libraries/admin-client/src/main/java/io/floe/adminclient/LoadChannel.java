@@ -26,11 +26,11 @@ import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.jspecify.annotations.Nullable;
 
-/// A connection of the load generator. Kafka's channel does TLS and the login, but its selector and
-/// client are left out, because they would cost more than a server's work.
+/// A connection of the load generator or of [RouteClient]. Kafka's channel does TLS and the login,
+/// but its selector and client are left out, because they would cost more than a server's work.
 ///
-/// Only request versions without tagged fields may be sent. Responses come in order, so correlation
-/// ids are not used.
+/// Only requests whose response header has no tagged fields may be sent. Responses come in order,
+/// so correlation ids are not used.
 ///
 /// Thread-safety: none.
 final class LoadChannel implements AutoCloseable {
@@ -70,28 +70,33 @@ final class LoadChannel implements AutoCloseable {
     long beganNanos = System.nanoTime();
     var _ = channel.finishConnect();
     for (channel.prepare(); !channel.ready(); channel.prepare()) {
-      await(beganNanos);
+      await(beganNanos, CONNECT_MILLIS);
     }
   }
 
-  private void await(long beganNanos) throws IOException {
-    if (System.nanoTime() - beganNanos > CONNECT_MILLIS * 1_000_000L) {
-      throw new SocketTimeoutException("no response in " + CONNECT_MILLIS + " ms");
+  private void await(long beganNanos, long timeoutMillis) throws IOException {
+    if (System.nanoTime() - beganNanos > timeoutMillis * 1_000_000L) {
+      throw new SocketTimeoutException("no response in " + timeoutMillis + " ms");
     }
     channel.selectionKey().selector().select(_ -> {}, channel.hasBytesBuffered() ? 1 : 100);
   }
 
   /// Sends one request and waits for its response, before the load begins.
   Readable call(ApiMessage request, short version) throws IOException {
+    return call(encode(request, version), CONNECT_MILLIS);
+  }
+
+  /// Sends one request with its size and header, and waits for its response.
+  Readable call(ByteBuffer request, long timeoutMillis) throws IOException {
     long beganNanos = System.nanoTime();
-    send(encode(request, version));
+    send(request);
     while (true) {
       flush();
       Readable response = receive();
       if (response != null) {
         return response;
       }
-      await(beganNanos);
+      await(beganNanos, timeoutMillis);
     }
   }
 

@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 ///            detach
 /// ```
 ///
-/// If the listener is off, an attached node still answers the requests that other nodes forward.
+/// If the listener is off, an attached node still answers the requests that other nodes forward,
+/// and those that arrive on its Kafka listener.
 ///
 /// Thread-safety: any thread.
 public final class HttpServer implements AutoCloseable {
@@ -156,7 +157,7 @@ public final class HttpServer implements AutoCloseable {
   /// @param isMember whether the other nodes count this one as a member; must not block
   public void attach(LogService node, BooleanSupplier isMember) {
     if (listener == null) {
-      endpoints.serveOtherNodes(node);
+      endpoints.serveWithoutListener(node);
     } else {
       node.metrics().register(listener.join());
       if (tls != null) {

@@ -5,12 +5,14 @@ import io.floe.api.Caller;
 import io.floe.api.security.AccessDeniedException;
 import io.floe.http.diagnostics.Diagnostics;
 import io.floe.http.listener.Endpoints;
+import io.floe.http.listener.Limits;
 import io.floe.http.metrics.MetricsEndpoint;
 import io.floe.http.rest.Api;
 import io.floe.http.rest.ApiRequest;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Problem;
 import io.floe.http.rest.Route;
+import io.floe.http.rest.TunnelEndpoint;
 import io.floe.http.v1.DiagnosticsRoutes;
 import io.floe.http.v1.Routes;
 import io.floe.model.security.AclOperation;
@@ -28,6 +30,7 @@ final class NodeEndpoints implements Endpoints {
   private final Diagnostics diagnostics;
   private final HttpSettings settings;
   private volatile @Nullable Attached attached;
+  private @Nullable TunnelEndpoint tunnel;
   private volatile boolean isStopping;
 
   /// Why no node is attached.
@@ -40,15 +43,27 @@ final class NodeEndpoints implements Endpoints {
     this.settings = settings;
   }
 
-  /// Starts to answer the requests that other nodes forward.
-  Api serveOtherNodes(LogService node) {
+  /// Starts to answer the requests that other nodes forward, and those of the Kafka listener.
+  synchronized Api serveWithoutListener(LogService node) {
     metrics.attach(node);
-    return Api.serve(
-        node,
-        Routes.all(
-            diagnosticsRoutes(),
-            settings.defaultReplicationFactor(),
-            settings.security().node().mode()));
+    Api api =
+        Api.serve(
+            node,
+            Routes.all(
+                diagnosticsRoutes(),
+                settings.defaultReplicationFactor(),
+                settings.security().node().mode()));
+    Limits limits = settings.limits();
+    tunnel =
+        new TunnelEndpoint(
+            api,
+            new TunnelEndpoint.Bounds(
+                limits.requestsMax(),
+                limits.headerBytesMax(),
+                limits.bodyBytesMax(),
+                limits.requestMemoryBytes()));
+    node.provideRoutes(tunnel);
+    return api;
   }
 
   private List<Route> diagnosticsRoutes() {
@@ -58,7 +73,7 @@ final class NodeEndpoints implements Endpoints {
   synchronized void attach(LogService node, BooleanSupplier isMember) {
     if (!isStopping) {
       node.metrics().startRefreshing();
-      attached = new Attached(node, serveOtherNodes(node), Readiness.watch(node, isMember));
+      attached = new Attached(node, serveWithoutListener(node), Readiness.watch(node, isMember));
     }
   }
 
@@ -77,6 +92,9 @@ final class NodeEndpoints implements Endpoints {
     Attached old = attached;
     absence = reason;
     attached = null;
+    if (tunnel != null) {
+      tunnel.close(reason);
+    }
     if (old != null) {
       old.readiness().close();
     }

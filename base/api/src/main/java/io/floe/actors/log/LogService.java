@@ -2,6 +2,7 @@ package io.floe.actors.log;
 
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.Loggers;
+import io.floe.api.admin.tunnel.RouteService;
 import io.floe.api.group.Groups;
 import io.floe.api.log.Log;
 import io.floe.api.metrics.Metrics;
@@ -41,6 +42,16 @@ public interface LogService {
   default @Nullable Loggers loggers() {
     return null;
   }
+
+  /// The routes of the admin API. Null if an application embeds the node, and until the process has
+  /// provided them.
+  default @Nullable RouteService routes() {
+    return null;
+  }
+
+  /// Installs what [#routes] returns. Only the handle that listeners get keeps them, so routes that
+  /// were built on an unguarded handle never reach a listener.
+  default void provideRoutes(RouteService routes) {}
 
   /// The files with which this process proves to other nodes that it is one. Null if the nodes have
   /// no certificates, and in the handle that listeners get.

@@ -542,6 +542,9 @@ class GuardRulesTest {
             // The Kafka listener authorizes logger requests, like other requests for broker
             // configs.
             "loggers",
+            // Each route has a rule, and calls the guarded API.
+            "routes",
+            "provideRoutes",
             "clusterTls");
   }
 

@@ -22,6 +22,7 @@ import io.floe.gateway.kafka.admin.MetadataRequests;
 import io.floe.gateway.kafka.admin.PartitionAdminRequests;
 import io.floe.gateway.kafka.admin.QuotaRequests;
 import io.floe.gateway.kafka.admin.ReplaceConfigsRequests;
+import io.floe.gateway.kafka.admin.RouteTunnel;
 import io.floe.gateway.kafka.admin.ScramRequests;
 import io.floe.gateway.kafka.admin.TopicPartitionsRequests;
 import io.floe.gateway.kafka.admin.TopicRequests;
@@ -152,6 +153,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
   private final LogDirsRequests logDirs;
   private final PartitionAdminRequests partitionAdmin;
   private final ConfigResourceRequests configResources;
+  private final RouteTunnel routes;
 
   private final AclRequests acls;
   private final ScramRequests users;
@@ -217,6 +219,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     logDirs = new LogDirsRequests(log, admin, readers);
     partitionAdmin = new PartitionAdminRequests(log, admin, readers);
     configResources = new ConfigResourceRequests(log);
+    routes = new RouteTunnel(node, otherRequestBytesMax);
     configs =
         new ConfigRequests(
             log,
@@ -261,6 +264,10 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     RequestContext context;
     AbstractRequest request;
     RequestMetrics metrics = Objects.requireNonNull(metricsByListener.get(exchange.listener()));
+    if (RouteTunnel.takes(exchange.request())) {
+      routes.handle(exchange, metrics);
+      return;
+    }
     exchange.countAs(metrics, RequestMetrics.UNKNOWN_API);
     try {
       header = RequestHeader.parse(exchange.request());

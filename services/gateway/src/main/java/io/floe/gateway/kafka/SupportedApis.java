@@ -1,5 +1,6 @@
 package io.floe.gateway.kafka;
 
+import io.floe.api.admin.tunnel.FloeRoute;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.model.metadata.FeatureLevel;
 import java.util.Collection;
@@ -126,6 +127,10 @@ final class SupportedApis {
             new ApiVersion().setApiKey(ApiKeys.SASL_HANDSHAKE.id).setMaxVersion((short) 1));
         versions.add(
             new ApiVersion().setApiKey(ApiKeys.SASL_AUTHENTICATE.id).setMaxVersion((short) 2));
+      }
+      if (call.request().data().clientSoftwareName().equals(FloeRoute.CLIENT_SOFTWARE)) {
+        versions.add(
+            new ApiVersion().setApiKey(FloeRoute.API_KEY).setMaxVersion(FloeRoute.VERSION));
       }
       call.answer(new ApiVersionsResponse(features(level).setApiKeys(versions)));
     }

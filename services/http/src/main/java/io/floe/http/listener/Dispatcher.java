@@ -257,13 +257,13 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
   /// The permit is held until the response is written, which bounds the memory of responses.
   private void admit(Exchange exchange, Semaphore permits, Supplier<ApiResponse> handler) {
     if (!permits.tryAcquire()) {
-      String detail =
+      refuse(
+          exchange,
           permits.equals(scrapes)
-              ? Limits.SCRAPES_MAX + " scrapes are in progress; try again"
-              : "floe.http.requests-max (%d) requests are in progress; try again"
-                  .formatted(limits.requestsMax());
-      Limit limit = permits.equals(scrapes) ? Limit.HTTP_SCRAPES : Limit.HTTP_REQUESTS;
-      refuse(exchange, Problem.unavailable(detail).exceeding(limit).withHeader("Retry-After", "1"));
+              ? Problem.unavailable(Limits.SCRAPES_MAX + " scrapes are in progress; try again")
+                  .exceeding(Limit.HTTP_SCRAPES)
+                  .withHeader("Retry-After", "1")
+              : Problem.tooManyRequests(limits.requestsMax()));
       return;
     }
     inProgress.add(exchange);
@@ -307,13 +307,7 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
     int status = response.getStatus();
     Problem problem =
         switch (status) {
-          case 414, 431 ->
-              new Problem(
-                      status,
-                      "headers-too-large",
-                      "the URL and headers are larger than floe.http.header-bytes-max (%d bytes)"
-                          .formatted(limits.headerBytesMax()))
-                  .exceeding(Limit.HTTP_HEADER_BYTES, limits.headerBytesMax());
+          case 414, 431 -> Problem.headersTooLarge(status, limits.headerBytesMax());
           case 500 -> internalError();
           default ->
               new Problem(

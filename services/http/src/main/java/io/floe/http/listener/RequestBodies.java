@@ -71,10 +71,7 @@ final class RequestBodies implements MetricSource {
       for (int count = 0; count >= 0; count = in.read(buffer)) {
         requireAllowedSize((long) body.size() + count, isLogin);
         if (!freeBytes.tryAcquire(count)) {
-          throw Problem.unavailable(
-                  "request bodies have filled floe.http.request-memory (%d bytes); try again"
-                      .formatted(limits.requestMemoryBytes()))
-              .exceeding(Limit.HTTP_REQUEST_MEMORY, limits.requestMemoryBytes());
+          throw Problem.requestMemoryFull(limits.requestMemoryBytes());
         }
         body.write(buffer, 0, count);
         long leftNanos = deadlineNanos - System.nanoTime();
@@ -112,12 +109,7 @@ final class RequestBodies implements MetricSource {
           .exceeding(Limit.HTTP_REQUEST_PARTS, LOGIN_BYTES_MAX);
     }
     if (bytes > limits.bodyBytesMax()) {
-      throw new Problem(
-              413,
-              "body-too-large",
-              "the body is larger than floe.http.body-bytes-max (%d bytes)"
-                  .formatted(limits.bodyBytesMax()))
-          .exceeding(Limit.HTTP_BODY_BYTES, limits.bodyBytesMax());
+      throw Problem.bodyTooLarge(limits.bodyBytesMax());
     }
   }
 

@@ -1,6 +1,7 @@
 package io.floe.http.rest;
 
 import io.floe.actors.log.LogService;
+import io.floe.api.Caller;
 import io.floe.api.limits.LimitRefusals;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
@@ -20,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The admin API of one node: it routes the requests of HTTP clients, and those that other nodes
-/// forward.
+/// The admin API of one node: it routes the requests of HTTP clients, those that arrive on the
+/// Kafka listener, and those that other nodes forward.
 ///
 /// Thread-safety: any thread; [#handle] blocks.
 public final class Api {
@@ -29,6 +30,13 @@ public final class Api {
 
   /// Below the transport's limit of 17 MiB, above which a response would be dropped in silence.
   private static final int FORWARDED_BODY_BYTES_MAX = 16 << 20;
+
+  /// How a request has arrived.
+  private enum Origin {
+    HTTP,
+    KAFKA,
+    PEER
+  }
 
   private final Supplier<LogService> node;
   private final Supplier<Security> security;
@@ -80,7 +88,18 @@ public final class Api {
 
   /// Answers a client. Errors are responses.
   public ApiResponse handle(ApiRequest request) {
-    return handle(request, false);
+    return handle(request, Origin.HTTP);
+  }
+
+  /// Answers a client of the Kafka listener, which reaches only the routes that have opted in.
+  ApiResponse handleFromKafka(ApiRequest request) {
+    return handle(request, Origin.KAFKA);
+  }
+
+  /// The response to a refused request. Reports the refusal if a limit is its cause.
+  ApiResponse refuse(Problem problem, Caller caller) {
+    problem.report(refusals, caller);
+    return problem.response();
   }
 
   /// The template of the route that would answer a client's request; null if there is none.
@@ -100,7 +119,7 @@ public final class Api {
 
   private ApiResponse handleForwarded(ByteBuffer bytes) {
     try {
-      ApiResponse response = handle(ForwardingCodec.decodeRequest(bytes), true);
+      ApiResponse response = handle(ForwardingCodec.decodeRequest(bytes), Origin.PEER);
       return response.body().length <= FORWARDED_BODY_BYTES_MAX ? response : tooLarge(response);
     } catch (RuntimeException e) {
       return Problem.unavailable("cannot read a forwarded request: " + e).response();
@@ -116,12 +135,11 @@ public final class Api {
         .response();
   }
 
-  private ApiResponse handle(ApiRequest request, boolean isForwarded) {
+  private ApiResponse handle(ApiRequest request, Origin origin) {
     try {
-      return route(request, isForwarded);
+      return route(request, origin);
     } catch (Problem problem) {
-      problem.report(refusals, request.caller());
-      return problem.response();
+      return refuse(problem, request.caller());
     } catch (AccessDeniedException denial) {
       return Problem.forbidden(denial).response();
     } catch (RuntimeException e) {
@@ -145,7 +163,11 @@ public final class Api {
     }
   }
 
-  private ApiResponse route(ApiRequest request, boolean isForwarded) {
+  private ApiResponse route(ApiRequest request, Origin origin) {
+    if (origin == Origin.KAFKA && !request.target().startsWith("/v1/")) {
+      throw unknownRoute(request);
+    }
+    boolean isForwarded = origin == Origin.PEER;
     Target target = Target.parse(request.target());
     Set<String> allowed = new TreeSet<>();
     for (Route route : routes) {
@@ -154,6 +176,12 @@ public final class Api {
       }
       Map<String, String> variables = route.match(target.path());
       if (variables != null && route.method().equals(request.method())) {
+        if (origin == Origin.KAFKA && !route.isOnKafka()) {
+          throw new Problem(
+              421,
+              "http-only",
+              "only the HTTP listener serves " + route.method() + " " + route.template());
+        }
         Call call = new Call(this, request, route.rule(), variables, target.query(), isForwarded);
         call.authorize();
         requireKnown(target.query().keySet(), route);
@@ -169,15 +197,19 @@ public final class Api {
       }
     }
     if (allowed.isEmpty()) {
-      throw new Problem(
-          404,
-          "unknown-route",
-          Problem.quote(request.target()) + " is not a route; /v1/openapi.yaml lists them");
+      throw unknownRoute(request);
     }
     String methods = String.join(", ", allowed);
     return new Problem(405, "method-not-allowed", "the methods of this route are " + methods)
         .response()
         .withHeader("Allow", methods);
+  }
+
+  private static Problem unknownRoute(ApiRequest request) {
+    return new Problem(
+        404,
+        "unknown-route",
+        Problem.quote(request.target()) + " is not a route; /v1/openapi.yaml lists them");
   }
 
   private static void requireKnown(Set<String> parameters, Route route) {

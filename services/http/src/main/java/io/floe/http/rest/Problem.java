@@ -67,6 +67,39 @@ public final class Problem extends RuntimeException {
     return new Problem(504, "outcome-unknown", detail).with("outcome", "unknown");
   }
 
+  /// `floe.http.header-bytes-max` is exceeded.
+  ///
+  /// @param status 414 or 431
+  public static Problem headersTooLarge(int status, int limit) {
+    String detail =
+        "the URL and headers are larger than floe.http.header-bytes-max (%d bytes)"
+            .formatted(limit);
+    return new Problem(status, "headers-too-large", detail)
+        .exceeding(Limit.HTTP_HEADER_BYTES, limit);
+  }
+
+  /// `floe.http.body-bytes-max` is exceeded.
+  public static Problem bodyTooLarge(int limit) {
+    String detail = "the body is larger than floe.http.body-bytes-max (%d bytes)".formatted(limit);
+    return new Problem(413, "body-too-large", detail).exceeding(Limit.HTTP_BODY_BYTES, limit);
+  }
+
+  /// `floe.http.requests-max` is reached.
+  public static Problem tooManyRequests(int limit) {
+    return unavailable(
+            "floe.http.requests-max (%d) requests are in progress; try again".formatted(limit))
+        .exceeding(Limit.HTTP_REQUESTS)
+        .withHeader("Retry-After", "1");
+  }
+
+  /// `floe.http.request-memory` is used up.
+  public static Problem requestMemoryFull(int limit) {
+    return unavailable(
+            "request bodies have filled floe.http.request-memory (%d bytes); try again"
+                .formatted(limit))
+        .exceeding(Limit.HTTP_REQUEST_MEMORY, limit);
+  }
+
   public static Problem refused(AdminResult.Refused refusal) {
     int status =
         switch (refusal.reason()) {

@@ -11,7 +11,17 @@ import org.jspecify.annotations.Nullable;
 /// @param template the path as in the OpenAPI document, such as `/v1/topics/{topic}`
 /// @param query the names of its query parameters. Any other is refused, so that a misspelled
 ///   `dryRun` deletes nothing
-public record Route(String method, String template, Rule rule, Set<String> query, Handler handler) {
+public record Route(
+    String method, String template, Rule rule, Set<String> query, Handler handler, Reach reach) {
+  /// Whether clients of the Kafka listener may call a route.
+  public enum Reach {
+    /// It has not opted in.
+    HTTP,
+    HTTP_AND_KAFKA,
+    /// It cannot opt in.
+    NEVER_KAFKA
+  }
+
   /// The start of the paths that only other nodes may request.
   public static final String PEER_PREFIX = "/peer/";
 
@@ -32,7 +42,31 @@ public record Route(String method, String template, Rule rule, Set<String> query
 
   public static Route of(
       String method, String template, Rule rule, Handler handler, String... query) {
-    return new Route(method, template, rule, Set.of(query), handler);
+    Reach reach = template.startsWith(PEER_PREFIX) ? Reach.NEVER_KAFKA : Reach.HTTP;
+    return new Route(method, template, rule, Set.of(query), handler, reach);
+  }
+
+  /// This route, also for the command line's `--bootstrap`.
+  public Route onKafka() {
+    if (reach == Reach.NEVER_KAFKA) {
+      throw new IllegalArgumentException(
+          method + " " + template + " cannot be served on the Kafka listener");
+    }
+    return new Route(method, template, rule, query, handler, Reach.HTTP_AND_KAFKA);
+  }
+
+  /// Applies [#onKafka()] to a family of routes, except to its routes between nodes.
+  public static List<Route> allOnKafka(List<Route> family) {
+    return family.stream().map(route -> route.isBetweenNodes() ? route : route.onKafka()).toList();
+  }
+
+  /// This route, for which [#onKafka()] fails.
+  public Route neverOnKafka() {
+    return new Route(method, template, rule, query, handler, Reach.NEVER_KAFKA);
+  }
+
+  public boolean isOnKafka() {
+    return reach == Reach.HTTP_AND_KAFKA;
   }
 
   public boolean isBetweenNodes() {

@@ -61,11 +61,12 @@ public final class DiagnosticsRoutes {
   private Route route(
       String method, String path, AclOperation right, Route.Handler handler, String... query) {
     return Route.of(
-        method,
-        "/v1/nodes/{node}/" + path,
-        Rule.cluster(right),
-        call -> isSelf(call) ? handler.handle(call) : call.on(call.registeredNode(), handler),
-        query);
+            method,
+            "/v1/nodes/{node}/" + path,
+            Rule.cluster(right),
+            call -> isSelf(call) ? handler.handle(call) : call.on(call.registeredNode(), handler),
+            query)
+        .neverOnKafka();
   }
 
   private boolean isSelf(Call call) {

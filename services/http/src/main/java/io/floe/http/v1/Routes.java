@@ -29,11 +29,11 @@ public final class Routes {
       List<Route> diagnostics, int defaultReplicationFactor, SecuritySettings.Mode authorization) {
     List<Route> routes = new ArrayList<>(diagnostics);
     routes.add(Route.of("GET", "/v1/openapi.yaml", Rule.ANY_CALLER, _ -> openApi()));
-    routes.addAll(AdminRoutes.all(defaultReplicationFactor));
-    routes.addAll(StatisticsRoutes.all());
+    routes.addAll(Route.allOnKafka(AdminRoutes.all(defaultReplicationFactor)));
+    routes.addAll(Route.allOnKafka(StatisticsRoutes.all()));
     routes.addAll(RecordRoutes.all());
-    routes.addAll(GroupRoutes.all());
-    routes.addAll(TransactionRoutes.all());
+    routes.addAll(Route.allOnKafka(GroupRoutes.all()));
+    routes.addAll(Route.allOnKafka(TransactionRoutes.all()));
     routes.addAll(SecurityRoutes.all(authorization));
     return routes;
   }

@@ -1,4 +1,5 @@
-/// The names and text formats of the admin operations that travel as Kafka configs.
+/// How admin operations travel on the Kafka listener: as a private request that calls a route, or,
+/// for a fixed set of older operations, as configs with text formats.
 @NullMarked
 package io.floe.api.admin.tunnel;
 

@@ -9,6 +9,7 @@ import io.floe.api.log.Admission;
 import io.floe.http.rest.Route;
 import io.floe.http.rest.Rule;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The routes of this package.
 public final class RecordRoutes {
@@ -18,11 +19,23 @@ public final class RecordRoutes {
   private RecordRoutes() {}
 
   public static List<Route> all() {
-    Admission admission = new Admission();
+    return Stream.concat(
+            Route.allOnKafka(offsets()).stream(), records().stream().map(Route::neverOnKafka))
+        .toList();
+  }
+
+  /// The offsets of partitions, which reveal no record.
+  private static List<Route> offsets() {
     return List.of(
         Route.of(
             "GET", TOPIC + "/partitions", Rule.topic(DESCRIBE), Partitions::list, "after", "limit"),
         Route.of("GET", PARTITION, Rule.topic(DESCRIBE), Partitions::get),
+        Partitions.OFFSETS.route());
+  }
+
+  private static List<Route> records() {
+    Admission admission = new Admission();
+    return List.of(
         Route.of(
             "GET",
             TOPIC + "/records",
@@ -55,7 +68,6 @@ public final class RecordRoutes {
             RecordDeletion::delete,
             "before",
             "dryRun"),
-        Partitions.OFFSETS.route(),
         LeaderRead.OPERATION.route(),
         RecordWait.OPERATION.route(),
         ValueDownload.BATCH_ROUTE,

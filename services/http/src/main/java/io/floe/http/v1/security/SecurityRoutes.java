@@ -12,7 +12,10 @@ public final class SecurityRoutes {
   /// The routes of a node on which ACLs have this effect.
   public static List<Route> all(SecuritySettings.Mode mode) {
     return Stream.of(
-            new SessionRoutes(mode).all(), UserRoutes.all(), AclRoutes.all(), QuotaRoutes.all())
+            new SessionRoutes(mode).all(),
+            UserRoutes.all(),
+            Route.allOnKafka(AclRoutes.all()),
+            Route.allOnKafka(QuotaRoutes.all()))
         .flatMap(List::stream)
         .toList();
   }

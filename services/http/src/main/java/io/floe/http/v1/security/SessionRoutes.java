@@ -16,6 +16,7 @@ import io.floe.model.security.ResourceType;
 import io.floe.security.settings.SecuritySettings;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// Who the caller is, and the login and logout of the console.
 final class SessionRoutes {
@@ -34,11 +35,13 @@ final class SessionRoutes {
       boolean canCreateTopics) {}
 
   List<Route> all() {
-    return List.of(
-        Route.of(
-            "GET", Route.SESSION_PATH, Rule.ANY_CALLER, call -> ApiResponse.ok(describe(call))),
-        Route.of("POST", Route.SESSION_PATH, Rule.ANY_CALLER, this::logIn),
-        Route.of("DELETE", Route.SESSION_PATH, Rule.ANY_CALLER, SessionRoutes::logOut));
+    return Stream.of(
+            Route.of(
+                "GET", Route.SESSION_PATH, Rule.ANY_CALLER, call -> ApiResponse.ok(describe(call))),
+            Route.of("POST", Route.SESSION_PATH, Rule.ANY_CALLER, this::logIn),
+            Route.of("DELETE", Route.SESSION_PATH, Rule.ANY_CALLER, SessionRoutes::logOut))
+        .map(Route::neverOnKafka)
+        .toList();
   }
 
   private Session describe(Call call) {

@@ -47,14 +47,15 @@ final class UserRoutes {
 
   record Credential(String mechanism, int iterations) {}
 
+  /// A route that takes a password stays off the Kafka listener, which may have logins without TLS.
   static List<Route> all() {
     Rule read = Rule.cluster(DESCRIBE);
     Rule change = Rule.cluster(ALTER);
     return List.of(
-        Route.of("GET", "/v1/users", read, UserRoutes::list, "search", "after", "limit"),
+        Route.of("GET", "/v1/users", read, UserRoutes::list, "search", "after", "limit").onKafka(),
         Route.of("POST", "/v1/users", change, UserRoutes::create, "dryRun"),
-        Route.of("GET", USER, read, call -> ApiResponse.ok(User.of(named(call)))),
-        Route.of("DELETE", USER, change, UserRoutes::delete, "dryRun"),
+        Route.of("GET", USER, read, call -> ApiResponse.ok(User.of(named(call)))).onKafka(),
+        Route.of("DELETE", USER, change, UserRoutes::delete, "dryRun").onKafka(),
         Route.of("PUT", USER + "/password", change, UserRoutes::setPassword, "dryRun"));
   }
 

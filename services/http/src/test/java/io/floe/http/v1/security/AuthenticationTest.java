@@ -362,6 +362,8 @@ final class AuthenticationTest {
                 _ -> node.admin(),
                 "security",
                 _ -> node.security(),
+                "provideRoutes",
+                _ -> null,
                 "peers",
                 _ -> peers,
                 "metrics",

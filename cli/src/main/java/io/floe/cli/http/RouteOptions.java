@@ -1,0 +1,64 @@
+package io.floe.cli.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.floe.cli.options.BootstrapOption;
+import io.floe.cli.output.StandardOutput;
+import io.floe.http.rest.Json;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The options of a command that calls one route through `--bootstrap`, and the call itself.
+///
+/// With `--json` it prints the route's response, including the fields of a newer node. Otherwise it
+/// reads the response into the route's own record, and prints the lines that the command makes of
+/// it. Names in a target must pass through [ApiClient#encode].
+public final class RouteOptions {
+  @Mixin BootstrapOption node = new BootstrapOption();
+
+  @Option(names = "--json", description = "Print the admin API's response as one JSON object.")
+  boolean isJson;
+
+  /// Reads all pages of a list, and prints them as one.
+  public <T> void list(String target, Class<T> item, Function<List<T>, List<String>> text) {
+    try (ApiClient api = client()) {
+      JsonNode all = api.list(target);
+      print(
+          all,
+          () -> text.apply(all.path("items").valueStream().map(i -> api.read(i, item)).toList()));
+    }
+  }
+
+  /// Sends one request.
+  ///
+  /// @param body a record or map; null for none
+  public <T> void send(
+      String method,
+      String target,
+      @Nullable Object body,
+      Class<T> type,
+      Function<T, List<String>> text) {
+    try (ApiClient api = client()) {
+      JsonNode response = api.send(method, target, body);
+      print(response, () -> text.apply(api.read(response, type)));
+    }
+  }
+
+  private ApiClient client() {
+    return ApiClient.overKafka(node.address(), node.profile());
+  }
+
+  private void print(JsonNode response, Supplier<List<String>> text) {
+    try (StandardOutput out = StandardOutput.open()) {
+      if (isJson) {
+        out.write(Json.write(response));
+        out.write('\n');
+      } else {
+        text.get().forEach(out::line);
+      }
+    }
+  }
+}
