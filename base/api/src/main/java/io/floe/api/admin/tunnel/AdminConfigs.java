@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The names under which admin operations travel as Kafka configs.
+/// The names under which admin operations travel as Kafka configs. The set is closed: a new
+/// operation is a route, which the command line reaches through [FloeRoute].
 public final class AdminConfigs {
   /// A list config of the broker without a name, which Kafka uses for cluster-wide defaults.
   public static final String DRAINING_NODES = "floe.draining.nodes";
