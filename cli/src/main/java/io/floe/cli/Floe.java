@@ -87,7 +87,8 @@ import picocli.CommandLine.Spec;
       "  echo 'hello' | floe produce greetings",
       "  floe consume greetings --until-end",
       "",
-      "Exit codes: 0 done, 1 failed, 2 wrong command line.",
+      "Exit codes: 0 done, 1 failed, 2 wrong command line or configuration, 3 the heap",
+      "is full, 141 the reader of the output has closed it.",
     })
 public final class Floe implements Runnable {
   @Spec @Nullable CommandSpec spec;

@@ -82,7 +82,11 @@ final class ConfigurationReference {
     if (!comment.isEmpty() || rows.isEmpty()) {
       rows.add(new Row(new ArrayList<>(), new ArrayList<>(), comment));
     }
-    rows.getLast().keys().add(setting.group(1));
+    List<String> keys = rows.getLast().keys();
+    // A key is repeated to let a variable replace its default.
+    if (!keys.contains(setting.group(1))) {
+      keys.add(setting.group(1));
+    }
     rows.getLast().defaults().add(setting.group(2));
   }
 

@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
       "line says which nodes are safe to stop. The command changes nothing, and",
       "reports the view of the node that it asks.",
       "",
-      "Exit codes: 0 healthy, 1 something is wrong, or nobody answers.",
+      "Exit codes: 0 healthy, 1 something is wrong, or no node answers.",
     })
 public final class DoctorCommand implements Runnable {
   private static final int PARTITIONS_SHOWN = 5;
