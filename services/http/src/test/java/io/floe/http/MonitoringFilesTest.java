@@ -32,6 +32,23 @@ class MonitoringFilesTest {
   }
 
   @Test
+  void theTableOfAlertsHasEveryRuleWithItsSeverityAndDelay() throws IOException {
+    List<String> rules =
+        find("(?s)- alert: (.*?)annotations:", RULES).stream()
+            .map(
+                rule ->
+                    rule.replaceFirst(
+                        "(?s)(\\w+).*?(?:for: (\\d+)m\\s+)?labels:\\s+severity: (\\w+).*",
+                        "$1 $3 $2"))
+            .toList();
+
+    assertThat(find("\n\\| \\[(Floe.*)", "docs/operating/alerts.md"))
+        .map(row -> row.replaceFirst("].*? \\| (\\w+) \\|.*\\| (?:(\\d+) min )?\\|", " $1 $2"))
+        .isNotEmpty()
+        .isEqualTo(rules);
+  }
+
+  @Test
   void everyAlertHasARunbookEntryAndACaseThatFiresIt() throws IOException {
     List<String> alerts = find("- alert: (\\w+)", RULES);
 
