@@ -6,6 +6,10 @@ import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.CompactionAdmin;
 import io.floe.api.admin.PartitionCompaction;
+import io.floe.api.peer.LeaderCalls;
+import io.floe.api.peer.LeaderOutcome;
+import io.floe.api.peer.LeaderRequest;
+import io.floe.api.peer.LeaderRetry;
 import io.floe.api.peer.PeerRpc;
 import io.floe.consensus.compaction.CompactionPolicy;
 import io.floe.model.NodeId;
@@ -17,19 +21,14 @@ import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -43,15 +42,16 @@ final class NodeCompactionAdmin implements CompactionAdmin {
   /// A leader may not have applied a new topic or its own election yet.
   private static final Duration RETRY_TIME = Duration.ofSeconds(10);
 
-  private static final Executor LATER =
-      CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS);
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
   private final Supplier<MetadataState> metadata;
+  private final LeaderCalls leaders;
   private final @Nullable CompactionCalls calls;
 
   /// @param peers null on a node that can ask no leader
   NodeCompactionAdmin(Supplier<MetadataState> metadata, @Nullable PeerRpc peers) {
     this.metadata = metadata;
+    this.leaders = LeaderCalls.toWriters(metadata);
     this.calls = peers == null ? null : new CompactionCalls(peers);
   }
 
@@ -62,17 +62,24 @@ final class NodeCompactionAdmin implements CompactionAdmin {
     if (topic == null || !CompactionPolicy.applies(state, topic)) {
       return CompletableFuture.completedStage(List.of());
     }
-    return askLeaders(
-            topic, all(topic), CompactionMessage.Describe::new, CompactionMessage.Described.class)
+    LeaderRequest<PartitionCompaction> describe =
+        new Request<>(
+            calls,
+            CompactionMessage.Describe::new,
+            response -> ((CompactionMessage.Described) response).partitions(),
+            status -> new PartitionId(id, status.partition()));
+    return leaders
+        .ask(ids(id, all(topic)), describe)
         .thenApply(
-            answers -> {
-              SortedMap<Integer, PartitionCompaction> statuses = new TreeMap<>();
-              topic.partitions().forEach(each -> statuses.put(each.index(), unknown(each)));
-              answers.stream()
-                  .flatMap(answer -> answer.partitions().stream())
-                  .forEach(each -> statuses.put(each.partition(), each));
-              return List.copyOf(statuses.values());
-            });
+            outcomes ->
+                topic.partitions().stream()
+                    .map(
+                        each ->
+                            outcomes.get(new PartitionId(id, each.index()))
+                                    instanceof LeaderOutcome.Answered<PartitionCompaction> answered
+                                ? answered.value()
+                                : unknown(each))
+                    .toList());
   }
 
   private static PartitionCompaction unknown(PartitionRecord partition) {
@@ -113,7 +120,7 @@ final class NodeCompactionAdmin implements CompactionAdmin {
     if (validateOnly) {
       return CompletableFuture.completedStage(AdminResult.DONE);
     }
-    return request(id, wanted, request, System.nanoTime() + RETRY_TIME.toNanos());
+    return request(id, wanted, request);
   }
 
   private static @Nullable String problem(MetadataState state, TopicRecord topic) {
@@ -127,64 +134,72 @@ final class NodeCompactionAdmin implements CompactionAdmin {
     return state.featureLevel().problem(FeatureLevel.COMPACTION, "compaction");
   }
 
-  /// Takes the partitions out of `left` as their leaders accept.
+  /// A leader recognizes a repeated request by its number.
   private CompletionStage<AdminResult> request(
-      TopicId id, SortedSet<Integer> left, long request, long deadlineNanos) {
-    TopicRecord topic = metadata.get().topic(id);
-    if (topic == null) {
-      return refused(AdminResult.Reason.UNKNOWN_TOPIC, "the topic was deleted");
-    }
-    return askLeaders(
-            topic,
-            left,
+      TopicId id, SortedSet<Integer> wanted, long request) {
+    LeaderRequest<PartitionId> start =
+        new Request<>(
+            calls,
             ids -> new CompactionMessage.Start(request, ids),
-            CompactionMessage.Started.class)
-        .thenCompose(
-            answers -> {
-              answers.forEach(each -> each.partitions().forEach(one -> left.remove(one.index())));
-              if (left.isEmpty()) {
-                return CompletableFuture.completedStage(AdminResult.DONE);
-              }
-              if (System.nanoTime() - deadlineNanos >= 0) {
-                return refused(
-                    AdminResult.Reason.CONFLICT,
-                    "partition %d of topic %s has no available leader; partitions with one are being compacted"
-                        .formatted(left.getFirst(), topic.name()));
-              }
-              return CompletableFuture.supplyAsync(() -> id, LATER)
-                  .thenCompose(same -> request(same, left, request, deadlineNanos));
-            });
+            response -> ((CompactionMessage.Started) response).partitions(),
+            started -> started);
+    // The last attempt may follow a pause that begins within the retry time.
+    long deadlineNanos = System.nanoTime() + RETRY_TIME.plus(RETRY_PAUSE).toNanos();
+    return leaders
+        .ask(ids(id, wanted), start, LeaderRetry.idempotent(RETRY_PAUSE), deadlineNanos)
+        .thenApply(
+            outcomes ->
+                outcomes.entrySet().stream()
+                    .filter(each -> !(each.getValue() instanceof LeaderOutcome.Answered))
+                    .findFirst()
+                    .map(each -> notStarted(each.getKey()))
+                    .orElse(AdminResult.DONE));
   }
 
-  /// The answers of the leaders that gave one.
-  private <T extends CompactionMessage> CompletionStage<List<T>> askLeaders(
-      TopicRecord topic,
-      Set<Integer> partitions,
+  private AdminResult notStarted(PartitionId partition) {
+    TopicRecord topic = metadata.get().topic(partition.topic());
+    return topic == null
+        ? new AdminResult.Refused(AdminResult.Reason.UNKNOWN_TOPIC, "the topic was deleted")
+        : new AdminResult.Refused(
+            AdminResult.Reason.CONFLICT,
+            "partition %d of topic %s has no available leader; partitions with one are being compacted"
+                .formatted(partition.index(), topic.name()));
+  }
+
+  /// @param entries a response's entries, one for each partition that the node leads
+  private record Request<A>(
+      @Nullable CompactionCalls calls,
       Function<List<PartitionId>, CompactionMessage> message,
-      Class<T> answer) {
-    if (calls == null) {
-      return CompletableFuture.completedStage(List.of());
-    }
-    SortedMap<NodeId, List<PartitionId>> byLeader = new TreeMap<>();
-    for (int index : partitions) {
-      byLeader
-          .computeIfAbsent(
-              topic.partitions().get(index).last().writer().node(), _ -> new ArrayList<>())
-          .add(new PartitionId(topic.id(), index));
-    }
-    List<CompletableFuture<Optional<T>>> answers = new ArrayList<>();
-    for (Map.Entry<NodeId, List<PartitionId>> led : byLeader.entrySet()) {
-      List<PartitionId> ids = led.getValue();
-      for (int from = 0; from < ids.size(); from += CompactionMessage.PARTITIONS_MAX) {
-        int to = Math.min(ids.size(), from + CompactionMessage.PARTITIONS_MAX);
-        answers.add(
-            calls
-                .ask(led.getKey(), message.apply(ids.subList(from, to)), answer)
-                .handle((given, _) -> Optional.ofNullable(given)));
+      Function<CompactionMessage, List<A>> entries,
+      Function<A, PartitionId> partition)
+      implements LeaderRequest<A> {
+
+    @Override
+    public CompletionStage<Map<PartitionId, LeaderOutcome<A>>> send(
+        NodeId leader, List<PartitionId> partitions) {
+      if (calls == null) {
+        return CompletableFuture.completedStage(Map.of());
       }
+      return calls
+          .ask(leader, message.apply(partitions), CompactionMessage.class)
+          .thenApply(
+              response -> {
+                Map<PartitionId, LeaderOutcome<A>> outcomes = new HashMap<>();
+                for (A entry : entries.apply(response)) {
+                  outcomes.put(partition.apply(entry), new LeaderOutcome.Answered<>(entry));
+                }
+                return outcomes;
+              });
     }
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .thenApply(_ -> answers.stream().flatMap(each -> each.join().stream()).toList());
+
+    @Override
+    public int partitionsMax(NodeId leader) {
+      return CompactionMessage.PARTITIONS_MAX;
+    }
+  }
+
+  private static List<PartitionId> ids(TopicId topic, SortedSet<Integer> partitions) {
+    return partitions.stream().map(index -> new PartitionId(topic, index)).toList();
   }
 
   private static SortedSet<Integer> all(TopicRecord topic) {

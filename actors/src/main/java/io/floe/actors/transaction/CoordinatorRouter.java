@@ -1,15 +1,13 @@
 package io.floe.actors.transaction;
 
 import io.floe.api.log.MetadataView;
+import io.floe.api.peer.LeaderCalls;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
 import io.floe.api.transaction.TransactionException;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
-import io.floe.model.metadata.MetadataState;
-import io.floe.model.metadata.NodeRecord;
-import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.transaction.Marker;
 import io.floe.model.transaction.TransactionError;
@@ -64,32 +62,38 @@ final class CoordinatorRouter {
 
   /// The node that leads a partition of the topic, or null if none does now.
   @Nullable NodeId leader(int index) {
-    MetadataState state = view.metadata();
-    PartitionRecord partition = state.partition(new PartitionId(TopicId.TRANSACTION_STATE, index));
-    NodeRecord leader = partition == null ? null : view.leader(state, partition);
-    return leader == null ? null : leader.id();
+    return LeaderCalls.leader(view, new PartitionId(TopicId.TRANSACTION_STATE, index));
   }
 
   NodeId requireLeader(int index) {
     NodeId leader = leader(index);
     if (leader == null) {
-      throw new TransactionException(
-          TransactionError.COORDINATOR_NOT_AVAILABLE,
-          "partition " + index + " of " + TopicNames.TRANSACTION_STATE + " has no leader now");
+      throw noLeader(index);
     }
     return leader;
+  }
+
+  private static TransactionException noLeader(int index) {
+    return new TransactionException(
+        TransactionError.COORDINATOR_NOT_AVAILABLE,
+        "partition " + index + " of " + TopicNames.TRANSACTION_STATE + " has no leader now");
   }
 
   /// Calls a coordinator on any node.
   ///
   /// @param decode reads another node's answer
   <T> CompletionStage<T> call(int index, CoordinatorCall<T> call, Function<ByteBuffer, T> decode) {
-    NodeId leader = requireLeader(index);
-    if (leader.equals(view.nodeId())) {
-      return callHere(index, call);
-    }
-    ByteBuffer request = PeerMessages.request(new PeerMessages.ToCoordinator(index, call));
-    return peers.call(leader, PeerService.TRANSACTIONS, request, CALL_TIMEOUT).thenApply(decode);
+    return LeaderCalls.forward(
+        view,
+        new PartitionId(TopicId.TRANSACTION_STATE, index),
+        () -> noLeader(index),
+        () -> callHere(index, call),
+        leader -> {
+          ByteBuffer request = PeerMessages.request(new PeerMessages.ToCoordinator(index, call));
+          return peers
+              .call(leader, PeerService.TRANSACTIONS, request, CALL_TIMEOUT)
+              .thenApply(decode);
+        });
   }
 
   <T> CompletionStage<T> callHere(int index, CoordinatorCall<T> call) {

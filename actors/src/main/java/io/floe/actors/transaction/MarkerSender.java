@@ -4,19 +4,19 @@ import io.floe.api.Caller;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.peer.LeaderCalls;
+import io.floe.api.peer.LeaderOutcome;
+import io.floe.api.peer.LeaderRequest;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
 import io.floe.api.transaction.OffsetsParticipant;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
-import io.floe.model.metadata.MetadataState;
-import io.floe.model.metadata.NodeRecord;
-import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.transaction.Marker;
+import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,11 +43,13 @@ final class MarkerSender {
 
   private final Log log;
   private final PeerRpc peers;
+  private final LeaderCalls leaders;
   private volatile @Nullable OffsetsParticipant offsets;
 
   MarkerSender(Log log, PeerRpc peers) {
     this.log = log;
     this.peers = peers;
+    this.leaders = LeaderCalls.toLeaders(log);
   }
 
   void provide(OffsetsParticipant participant) {
@@ -61,34 +63,50 @@ final class MarkerSender {
   /// Sends once, and tells for each partition whether its marker is committed.
   void send(
       Marker marker, List<PartitionId> partitions, BiConsumer<PartitionId, Boolean> onResult) {
-    MetadataState state = log.metadata();
-    Map<NodeId, List<PartitionId>> byLeader = new HashMap<>();
-    for (PartitionId id : partitions) {
-      PartitionRecord partition = state.partition(id);
-      NodeRecord leader = partition == null ? null : log.leader(state, partition);
-      if (leader == null) {
-        onResult.accept(id, false);
-      } else if (leader.id().equals(log.nodeId())) {
-        var _ = write(marker, id).thenAccept(isCommitted -> onResult.accept(id, isCommitted));
-      } else {
-        byLeader.computeIfAbsent(leader.id(), _ -> new ArrayList<>()).add(id);
-      }
+    var _ =
+        leaders.send(
+            partitions,
+            new Request(marker),
+            (id, outcome) ->
+                onResult.accept(
+                    id,
+                    outcome instanceof LeaderOutcome.Answered<Boolean> answer && answer.value()));
+  }
+
+  /// Its response says for each partition whether the marker is committed.
+  private final class Request implements LeaderRequest<Boolean> {
+    private final Marker marker;
+
+    Request(Marker marker) {
+      this.marker = marker;
     }
-    byLeader.forEach(
-        (node, ids) ->
-            peers
-                .call(
-                    node,
-                    PeerService.TRANSACTIONS,
-                    PeerMessages.request(new PeerMessages.Markers(marker, ids)),
-                    CALL_TIMEOUT)
-                .thenApply(PeerMessages::readCommitted)
-                .exceptionally(_ -> List.of())
-                .thenAccept(
-                    committed -> {
-                      Set<PartitionId> done = new HashSet<>(committed);
-                      ids.forEach(id -> onResult.accept(id, done.contains(id)));
-                    }));
+
+    /// A local write needs no message, so its result does not wait for the other partitions.
+    @Override
+    public int partitionsMax(NodeId leader) {
+      return leader.equals(log.nodeId()) ? 1 : Integer.MAX_VALUE;
+    }
+
+    @Override
+    public CompletionStage<Map<PartitionId, LeaderOutcome<Boolean>>> send(
+        NodeId leader, List<PartitionId> ids) {
+      if (leader.equals(log.nodeId())) {
+        PartitionId id = ids.getFirst();
+        return write(marker, id)
+            .thenApply(isCommitted -> Map.of(id, new LeaderOutcome.Answered<>(isCommitted)));
+      }
+      ByteBuffer request = PeerMessages.request(new PeerMessages.Markers(marker, ids));
+      return peers
+          .call(leader, PeerService.TRANSACTIONS, request, CALL_TIMEOUT)
+          .thenApply(
+              response -> {
+                Set<PartitionId> committed = new HashSet<>(PeerMessages.readCommitted(response));
+                Map<PartitionId, LeaderOutcome<Boolean>> outcomes = new HashMap<>();
+                ids.forEach(
+                    id -> outcomes.put(id, new LeaderOutcome.Answered<>(committed.contains(id))));
+                return outcomes;
+              });
+    }
   }
 
   /// Writes markers to partitions of this node, and completes with those that committed theirs.

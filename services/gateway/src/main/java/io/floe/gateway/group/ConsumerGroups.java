@@ -306,13 +306,7 @@ public final class ConsumerGroups implements AutoCloseable {
       return null;
     }
     PartitionRecord partition = topic.partition(partitionOf(groupId, topic));
-    if (partition == null || !(partition.last().state() instanceof SegmentState.Open)) {
-      return null;
-    }
-    NodeRecord node = state.node(partition.last().writer().node());
-    return node != null && node.writer().equals(partition.last().writer()) && log.isLive(node.id())
-        ? node
-        : null;
+    return partition == null ? null : log.leader(state, partition);
   }
 
   /// Creates the internal topic if it does not exist. Completes when it is there, or cannot be made

@@ -13,11 +13,13 @@ import io.floe.api.group.Membership;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
 import io.floe.api.log.MetadataView;
+import io.floe.api.peer.LeaderCalls;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
 import io.floe.api.transaction.TransactionException;
+import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
-import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.transaction.ProducerIdentity;
 import io.floe.model.transaction.TransactionError;
@@ -339,21 +341,28 @@ final class NodeGroups implements Groups {
         .ensureTopic()
         .thenCompose(
             _ -> {
-              NodeRecord node = groups.coordinatorOf(groupId);
-              if (node == null) {
-                throw new GroupException(
-                    GroupError.COORDINATOR_UNAVAILABLE,
-                    "no node leads the offsets partition of group " + groupId + " now");
+              TopicRecord topic = log.metadata().topic(TopicNames.GROUP_OFFSETS);
+              if (topic == null) {
+                throw noCoordinator(groupId);
               }
-              return node.id().equals(log.nodeId())
-                  ? kind.ask(groups, request)
-                  : peers
-                      .call(node.id(), PeerService.GROUPS, kind.encode(request), REMOTE_TIMEOUT)
-                      .thenApply(kind::decodeAnswer)
-                      .toCompletableFuture();
+              return LeaderCalls.forward(
+                  log,
+                  new PartitionId(topic.id(), ConsumerGroups.partitionOf(groupId, topic)),
+                  () -> noCoordinator(groupId),
+                  () -> kind.ask(groups, request),
+                  leader ->
+                      peers
+                          .call(leader, PeerService.GROUPS, kind.encode(request), REMOTE_TIMEOUT)
+                          .thenApply(kind::decodeAnswer));
             })
         .orTimeout(CALL_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(asGroupException(failure)));
+  }
+
+  private static GroupException noCoordinator(String groupId) {
+    return new GroupException(
+        GroupError.COORDINATOR_UNAVAILABLE,
+        "no node leads the offsets partition of group " + groupId + " now");
   }
 
   private static GroupException asGroupException(Throwable failure) {

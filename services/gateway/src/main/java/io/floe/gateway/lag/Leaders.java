@@ -1,21 +1,17 @@
 package io.floe.gateway.lag;
 
 import io.floe.api.log.MetadataView;
+import io.floe.api.peer.LeaderCalls;
+import io.floe.api.peer.LeaderOutcome;
+import io.floe.api.peer.LeaderRequest;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
-import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
-import io.floe.model.metadata.MetadataState;
-import io.floe.model.metadata.NodeRecord;
-import io.floe.model.metadata.PartitionRecord;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 
 /// Asks the leaders of partitions for their [LogRange], with one request to each node.
 ///
@@ -27,11 +23,11 @@ public final class Leaders {
   /// For the way there and back.
   private static final Duration GRACE = Duration.ofMillis(1_500);
 
-  private final MetadataView log;
+  private final LeaderCalls leaders;
   private final PeerRpc peers;
 
   public Leaders(MetadataView log, PeerRpc peers) {
-    this.log = log;
+    this.leaders = LeaderCalls.toLeaders(log);
     this.peers = peers;
   }
 
@@ -40,36 +36,36 @@ public final class Leaders {
   /// @param budget how long each leader may spend on lookups
   public Map<PartitionId, LogRange> ask(
       Lookup lookup, Map<PartitionId, Set<Long>> keys, Duration budget) {
-    List<CompletableFuture<ByteBuffer>> responses = new ArrayList<>();
-    byLeader(keys)
-        .forEach(
-            (leader, share) -> {
-              limit(share);
-              ByteBuffer request =
-                  LogRangeCodec.encode(new LogRangeCodec.Request(lookup, budget, share));
-              responses.add(
-                  peers
-                      .call(leader, PeerService.LOG_RANGES, request, budget.plus(GRACE))
-                      .exceptionally(_ -> ByteBuffer.allocate(0))
-                      .toCompletableFuture());
-            });
+    LeaderRequest<LogRange> request =
+        (leader, led) -> {
+          Map<PartitionId, Set<Long>> share = new HashMap<>();
+          led.forEach(id -> share.put(id, keys.getOrDefault(id, Set.of())));
+          limit(share);
+          ByteBuffer bytes = LogRangeCodec.encode(new LogRangeCodec.Request(lookup, budget, share));
+          return peers
+              .call(leader, PeerService.LOG_RANGES, bytes, budget.plus(GRACE))
+              // A response can have megabytes, and arrives on a thread of the data plane.
+              .thenApplyAsync(Leaders::decode, Thread::startVirtualThread);
+        };
     Map<PartitionId, LogRange> ranges = new HashMap<>();
-    responses.forEach(response -> ranges.putAll(LogRangeCodec.decodeResponse(response.join())));
+    leaders
+        .ask(keys.keySet(), request)
+        .toCompletableFuture()
+        .join()
+        .forEach(
+            (id, outcome) -> {
+              if (outcome instanceof LeaderOutcome.Answered<LogRange> answered) {
+                ranges.put(id, answered.value());
+              }
+            });
     return ranges;
   }
 
-  private Map<NodeId, Map<PartitionId, Set<Long>>> byLeader(Map<PartitionId, Set<Long>> keys) {
-    MetadataState state = log.metadata();
-    Map<NodeId, Map<PartitionId, Set<Long>>> shares = new HashMap<>();
-    keys.forEach(
-        (id, ofPartition) -> {
-          PartitionRecord partition = state.partition(id);
-          NodeRecord leader = partition == null ? null : log.leader(state, partition);
-          if (leader != null) {
-            shares.computeIfAbsent(leader.id(), _ -> new HashMap<>()).put(id, ofPartition);
-          }
-        });
-    return shares;
+  private static Map<PartitionId, LeaderOutcome<LogRange>> decode(ByteBuffer response) {
+    Map<PartitionId, LeaderOutcome<LogRange>> outcomes = new HashMap<>();
+    LogRangeCodec.decodeResponse(response)
+        .forEach((id, range) -> outcomes.put(id, new LeaderOutcome.Answered<>(range)));
+    return outcomes;
   }
 
   /// The partitions beyond the limit still get their start and end.

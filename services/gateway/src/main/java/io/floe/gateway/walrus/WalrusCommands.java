@@ -7,6 +7,7 @@ import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.ClusterView;
 import io.floe.api.admin.TopicSpec;
 import io.floe.api.log.Log;
+import io.floe.api.peer.LeaderOutcome;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
@@ -174,23 +175,26 @@ final class WalrusCommands {
     long deadlineNanos = deadline();
     ProducerSessions.Session session = sessions.borrow(caller, topic.id());
     ByteBuffer batch = session.batch(payload, System.currentTimeMillis());
-    WriterRoute.Outcome outcome =
+    LeaderOutcome<WriterReply> outcome =
         route.ask(
+            topic.id(),
             () -> new WriterRequest.Append(topic.id(), batch.duplicate()),
             session.isIdempotent(),
             deadlineNanos);
-    return switch (outcome.reply()) {
-      case WriterReply.Done _ -> {
+    return switch (outcome) {
+      case LeaderOutcome.Answered<WriterReply>(WriterReply.Done _, _) -> {
         sessions.giveBack(session, true);
         counters.puts.increment();
         counters.putBytes.add(payload.remaining());
         yield Reply.ok();
       }
       // The session is not given back: its sequence may be what was refused.
-      case WriterReply.Failed failed when !outcome.isInDoubt() -> Reply.error(failed.message());
-      case WriterReply.NotNow notNow when !outcome.isInDoubt() -> {
+      case LeaderOutcome.Answered<WriterReply>(WriterReply.Failed failed, boolean followsUnknown)
+          when !followsUnknown ->
+          Reply.error(failed.message());
+      case LeaderOutcome.NotDone<WriterReply>(String reason) -> {
         sessions.giveBack(session, false);
-        yield Reply.error("forward append failed: " + notNow.message());
+        yield Reply.error("forward append failed: " + reason);
       }
       default -> Reply.error("forward append failed: RPC error: Request timeout; it may be stored");
     };
@@ -211,14 +215,14 @@ final class WalrusCommands {
     Delivery last = receipts.get(topic.id());
     long receipt = last == null ? WriterRequest.NO_RECEIPT : last.offset();
     long moves = last == null ? 0 : last.moves();
-    WriterRoute.Outcome outcome =
+    WriterReply reply =
         route.ask(
+            topic.id(),
             () ->
                 new WriterRequest.Get(
                     topic.id(), holder, sequence.incrementAndGet(), receipt, moves),
-            true,
             deadline());
-    return switch (outcome.reply()) {
+    return switch (reply) {
       case WriterReply.Found record -> {
         counters.gets.increment();
         access.charge(caller, QuotaKind.FETCH_BYTES, record.payload().remaining());
@@ -246,10 +250,10 @@ final class WalrusCommands {
     }
     var _ =
         route.ask(
+            delivery.topic(),
             () ->
                 new WriterRequest.Settle(
                     delivery.topic(), holder, delivery.offset(), delivery.moves(), isReceived),
-            true,
             deadline());
   }
 
@@ -259,12 +263,12 @@ final class WalrusCommands {
     if (problem != null || topic == null) {
       return problem == null ? Reply.error("unknown topic " + fetch.topic()) : problem;
     }
-    WriterRoute.Outcome outcome =
+    WriterReply reply =
         route.ask(
+            topic.id(),
             () -> new WriterRequest.Fetch(topic.id(), fetch.segment(), fetch.offset()),
-            true,
             deadline());
-    return switch (outcome.reply()) {
+    return switch (reply) {
       case WriterReply.Found record -> {
         access.charge(caller, QuotaKind.FETCH_BYTES, record.payload().remaining());
         yield Reply.payload(record.offset() + 1 + " ", record.payload(), null);

@@ -1,10 +1,15 @@
 package io.floe.gateway.walrus;
 
 import io.floe.api.log.MetadataView;
+import io.floe.api.peer.LeaderCalls;
+import io.floe.api.peer.LeaderOutcome;
+import io.floe.api.peer.LeaderRequest;
+import io.floe.api.peer.LeaderRetry;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
 import io.floe.model.NodeId;
+import io.floe.model.TopicId;
 import io.floe.model.metadata.TopicRecord;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
@@ -18,16 +23,19 @@ import java.util.function.Supplier;
 /// Requests that must not be done twice end with the first doubt.
 ///
 /// Thread-safety: any thread that may block.
-final class WriterRoute {
+final class WriterRoute implements LeaderRequest.Blocking<Supplier<WriterRequest>, WriterReply> {
   /// After so long a node that does not answer is asked again, or its successor.
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(11);
 
   private static final Duration PAUSE_MIN = Duration.ofMillis(5);
   private static final Duration PAUSE_MAX = Duration.ofMillis(200);
+  private static final LeaderRetry REPEATABLE = new LeaderRetry(PAUSE_MIN, PAUSE_MAX, true);
+  private static final LeaderRetry AT_MOST_ONCE = new LeaderRetry(PAUSE_MIN, PAUSE_MAX, false);
 
   private final MetadataView log;
   private final PeerRpc peers;
   private final WriterSide here;
+  private final LeaderCalls writers;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
@@ -35,6 +43,7 @@ final class WriterRoute {
     this.log = log;
     this.peers = peers;
     this.here = here;
+    this.writers = LeaderCalls.toWriters(log::metadata);
     log.onMetadataChange(this::wake);
   }
 
@@ -47,44 +56,47 @@ final class WriterRoute {
     }
   }
 
-  /// How it ended.
+  /// Sends a request that is safe to carry out twice.
   ///
-  /// @param isInDoubt whether an attempt may have been carried out that this reply does not tell
-  record Outcome(WriterReply reply, boolean isInDoubt) {}
-
-  /// Asks until there is an answer that counts.
-  ///
-  /// @param request made anew for each attempt
-  /// @param isRepeatable whether it may be done twice: then an unknown outcome is not the last word
-  Outcome ask(Supplier<WriterRequest> request, boolean isRepeatable, long deadlineNanos) {
-    boolean isInDoubt = false;
-    Duration pause = PAUSE_MIN;
-    while (true) {
-      WriterReply reply = attempt(request.get(), deadlineNanos);
-      if (!(reply instanceof WriterReply.NotNow || reply instanceof WriterReply.Unknown)) {
-        return new Outcome(reply, isInDoubt);
-      }
-      isInDoubt |= reply instanceof WriterReply.Unknown;
-      if (isInDoubt && !isRepeatable) {
-        return new Outcome(reply, true);
-      }
-      if (System.nanoTime() + pause.toNanos() - deadlineNanos >= 0 || !pause(pause)) {
-        return new Outcome(reply, isInDoubt);
-      }
-      Duration twice = pause.multipliedBy(2);
-      pause = twice.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : twice;
-    }
+  /// @param request called for each attempt
+  WriterReply ask(TopicId topic, Supplier<WriterRequest> request, long deadlineNanos) {
+    return switch (ask(topic, request, true, deadlineNanos)) {
+      case LeaderOutcome.Answered<WriterReply>(WriterReply reply, _) -> reply;
+      case LeaderOutcome.NotDone<WriterReply>(String reason) -> new WriterReply.NotNow(reason);
+      case LeaderOutcome.Unknown<WriterReply>(String reason) -> new WriterReply.Unknown(reason);
+    };
   }
 
-  private WriterReply attempt(WriterRequest request, long deadlineNanos) {
-    TopicRecord topic = log.metadata().topic(request.topic());
-    if (topic == null) {
-      return new WriterReply.Failed("the topic was deleted");
+  /// Sends a request until it has a final reply, which is never `NotNow` or `Unknown`.
+  ///
+  /// @param request called for each attempt
+  /// @param isRepeatable whether it is safe to carry out twice
+  LeaderOutcome<WriterReply> ask(
+      TopicId topic, Supplier<WriterRequest> request, boolean isRepeatable, long deadlineNanos) {
+    LeaderOutcome<WriterReply> outcome =
+        writers.awaitOne(
+            topic, 0, this, request, isRepeatable ? REPEATABLE : AT_MOST_ONCE, deadlineNanos);
+    if (outcome instanceof LeaderOutcome.Answered || log.metadata().topic(topic) != null) {
+      return outcome;
     }
-    NodeId writer = topic.partitions().getFirst().last().writer().node();
-    if (writer.equals(log.nodeId())) {
-      return here.handle(request);
-    }
+    return new LeaderOutcome.Answered<>(
+        new WriterReply.Failed("the topic was deleted"), outcome instanceof LeaderOutcome.Unknown);
+  }
+
+  @Override
+  public LeaderOutcome<WriterReply> send(
+      NodeId writer, Supplier<WriterRequest> requests, long deadlineNanos) {
+    WriterRequest request = requests.get();
+    WriterReply reply =
+        writer.equals(log.nodeId()) ? here.handle(request) : call(writer, request, deadlineNanos);
+    return switch (reply) {
+      case WriterReply.NotNow(String message) -> new LeaderOutcome.NotDone<>(message);
+      case WriterReply.Unknown(String message) -> new LeaderOutcome.Unknown<>(message);
+      default -> new LeaderOutcome.Answered<>(reply);
+    };
+  }
+
+  private WriterReply call(NodeId writer, WriterRequest request, long deadlineNanos) {
     Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()));
     try {
       return WriterReply.decode(
@@ -97,22 +109,23 @@ final class WriterRoute {
               .toCompletableFuture()
               .join());
     } catch (CompletionException e) {
-      return e.getCause() instanceof PeerRpcException failed && failed.isUndone()
-          ? new WriterReply.NotNow(failed.getMessage() + "; " + WriterSide.notLeader(topic))
-          : new WriterReply.Unknown(String.valueOf(e.getMessage()));
+      if (!(e.getCause() instanceof PeerRpcException failed && failed.isUndone())) {
+        return new WriterReply.Unknown(String.valueOf(e.getMessage()));
+      }
+      TopicRecord topic = log.metadata().topic(request.topic());
+      return new WriterReply.NotNow(
+          failed.getMessage() + (topic == null ? "" : "; " + WriterSide.notLeader(topic)));
     }
   }
 
-  /// A change of the metadata ends the pause, and so may nothing at all: whoever pauses looks anew.
+  /// A change of the metadata ends the pause. A spurious wakeup only brings the next attempt
+  /// forward.
+  @Override
   @SuppressWarnings("WaitNotInLoop") // the caller is the loop
-  private boolean pause(Duration pause) {
+  public void pause(long nanos) throws InterruptedException {
     lock.lock();
     try {
-      boolean _ = changed.await(pause.toNanos(), TimeUnit.NANOSECONDS);
-      return true;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
+      boolean _ = changed.await(nanos, TimeUnit.NANOSECONDS);
     } finally {
       lock.unlock();
     }

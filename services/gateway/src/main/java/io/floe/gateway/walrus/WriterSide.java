@@ -257,7 +257,7 @@ public final class WriterSide implements AutoCloseable {
   ///
   /// @return whether it is there for good; if not, it may get there later
   public boolean move(TopicId topic, long offset, long deadlineNanos) {
-    return route.ask(() -> new WriterRequest.Move(topic, offset), true, deadlineNanos).reply()
+    return route.ask(topic, () -> new WriterRequest.Move(topic, offset), deadlineNanos)
         instanceof WriterReply.Done;
   }
 

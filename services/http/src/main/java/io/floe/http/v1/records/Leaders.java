@@ -1,29 +1,31 @@
 package io.floe.http.v1.records;
 
 import io.floe.api.log.PartitionLog;
+import io.floe.api.peer.LeaderCalls;
+import io.floe.api.peer.LeaderOutcome;
+import io.floe.api.peer.LeaderRequest;
+import io.floe.api.peer.LeaderRetry;
 import io.floe.http.rest.Call;
 import io.floe.http.rest.Problem;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
-import io.floe.model.metadata.MetadataState;
-import io.floe.model.metadata.NodeRecord;
-import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// Sends one request to each leader of some partitions, and follows changes of leadership.
+/// [LeaderCalls] for the routes of one topic: partitions are indexes, and failures are [Problem]s.
 final class Leaders {
   /// For a request that needs all its partitions. It outlasts a failover.
   static final Duration UNTIL_FAILOVER = Duration.ofSeconds(10);
@@ -33,6 +35,7 @@ final class Leaders {
   static final Duration BRIEFLY = Duration.ofMillis(250);
 
   private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
+  private static final LeaderRetry RETRY = LeaderRetry.idempotent(RETRY_PAUSE);
 
   private Leaders() {}
 
@@ -72,61 +75,78 @@ final class Leaders {
       Collection<Integer> partitions,
       Duration retryTime,
       Request<A> request) {
-    long deadlineNanos = System.nanoTime() + retryTime.toNanos();
+    // The last attempt may follow a pause that begins within the retry time.
+    long deadlineNanos = System.nanoTime() + retryTime.plus(RETRY_PAUSE).toNanos();
     Result<A> result = new Result<>(new TreeMap<>(), new TreeMap<>());
-    partitions.forEach(partition -> result.failures.put(partition, "it has no leader"));
-    while (true) {
-      Map<NodeId, List<Integer>> groups = group(call, topic, result.failures.keySet());
-      Map<NodeId, CompletableFuture<List<A>>> responses = new TreeMap<>();
-      groups.forEach((leader, led) -> responses.put(leader, request.send(leader, led)));
-      groups.forEach(
-          (leader, led) ->
-              collect(leader, led, Objects.requireNonNull(responses.get(leader)), result));
-      if (result.failures.isEmpty()
-          || System.nanoTime() - deadlineNanos >= 0
-          || call.metadata().topic(topic.id()) == null
-          || !pause()) {
-        return result;
-      }
-    }
+    LeaderCalls.toLeaders(call.node().log())
+        .await(
+            ids(topic, new TreeSet<>(partitions)),
+            new OfTopic<>(topic.id(), request),
+            RETRY,
+            deadlineNanos)
+        .forEach(
+            (id, outcome) -> {
+              switch (outcome) {
+                case LeaderOutcome.Answered<A>(A answer, _) ->
+                    result.answers.put(id.index(), answer);
+                case LeaderOutcome.NotDone<A>(String reason) ->
+                    result.failures.put(id.index(), reason);
+                case LeaderOutcome.Unknown<A>(String reason) ->
+                    result.failures.put(id.index(), reason);
+              }
+            });
+    return result;
   }
 
-  private static <A extends Answer> void collect(
-      NodeId leader, List<Integer> led, CompletableFuture<List<A>> response, Result<A> result) {
-    try {
-      // The request has its own timeout. A wait that ended earlier would leave it running.
-      List<A> answers = response.join();
-      led.forEach(each -> result.failures.put(each, "node " + leader + " is not its leader now"));
+  private record OfTopic<A extends Answer>(TopicId topic, Request<A> request)
+      implements LeaderRequest<A> {
+    @Override
+    public CompletionStage<Map<PartitionId, LeaderOutcome<A>>> send(
+        NodeId leader, List<PartitionId> partitions) {
+      return request.send(leader, indexes(partitions)).thenApply(this::outcomes);
+    }
+
+    private Map<PartitionId, LeaderOutcome<A>> outcomes(List<A> answers) {
+      Map<PartitionId, LeaderOutcome<A>> outcomes = new HashMap<>();
       for (A answer : answers) {
         String failure = answer.failure();
-        if (failure == null) {
-          result.answers.put(answer.partition(), answer);
-          result.failures.remove(answer.partition());
-        } else {
-          result.failures.put(answer.partition(), failure);
-        }
+        outcomes.put(
+            new PartitionId(topic, answer.partition()),
+            failure == null
+                ? new LeaderOutcome.Answered<>(answer)
+                : new LeaderOutcome.NotDone<>(failure));
       }
-    } catch (CompletionException e) {
-      if (!(e.getCause() instanceof Problem problem)) {
-        throw e;
+      return outcomes;
+    }
+
+    @Override
+    public LeaderOutcome<A> failed(Throwable cause) {
+      if (!(cause instanceof Problem problem)) {
+        throw new CompletionException(cause);
       }
-      led.forEach(each -> result.failures.put(each, String.valueOf(problem.getMessage())));
+      String reason = String.valueOf(problem.getMessage());
+      return problem.isRefusal()
+          ? new LeaderOutcome.NotDone<>(reason)
+          : new LeaderOutcome.Unknown<>(reason);
     }
   }
 
   /// The partitions of each live leader, in the newest metadata. None if the topic was deleted.
   static Map<NodeId, List<Integer>> group(
       Call call, TopicRecord topic, Collection<Integer> partitions) {
-    MetadataState state = call.metadata();
     Map<NodeId, List<Integer>> groups = new TreeMap<>();
-    for (int index : partitions) {
-      PartitionRecord partition = state.partition(new PartitionId(topic.id(), index));
-      NodeRecord leader = partition == null ? null : call.node().log().leader(state, partition);
-      if (leader != null) {
-        groups.computeIfAbsent(leader.id(), _ -> new ArrayList<>()).add(index);
-      }
-    }
+    LeaderCalls.toLeaders(call.node().log())
+        .group(ids(topic, partitions))
+        .forEach((leader, led) -> groups.put(leader, indexes(led)));
     return groups;
+  }
+
+  private static List<PartitionId> ids(TopicRecord topic, Collection<Integer> partitions) {
+    return partitions.stream().map(index -> new PartitionId(topic.id(), index)).toList();
+  }
+
+  private static List<Integer> indexes(List<PartitionId> partitions) {
+    return partitions.stream().map(PartitionId::index).toList();
   }
 
   /// A partition that this node leads, or null.
@@ -134,16 +154,5 @@ final class Leaders {
     return call.node()
         .log()
         .partition(call.caller(), new PartitionId(new TopicId(topic), partition));
-  }
-
-  /// False if the node is stopping.
-  private static boolean pause() {
-    try {
-      Thread.sleep(RETRY_PAUSE);
-      return true;
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
   }
 }
