@@ -1,5 +1,6 @@
 package io.floe.consensus.health;
 
+import io.floe.consensus.metadata.core.SegmentRedundancy;
 import io.floe.consensus.placement.BalancePlan;
 import io.floe.consensus.placement.ClusterStatus;
 import io.floe.consensus.placement.LivenessView;
@@ -268,7 +269,8 @@ public final class Doctor {
                 + named(down, "or")
                 + "; if none will ever return, 'floe cluster force-seal --lost-node ID' shows what would be lost");
       }
-    } else if (good < topic.copies(metadata.takerCount())) {
+    } else if (!SegmentRedundancy.achievable(metadata, topic)
+        .isSufficient(sealed, livenessView::isGood)) {
       underReplicated(id, sealed.replicas(), "sealed");
     }
     if (sealed.damaged()) {

@@ -3,6 +3,7 @@ package io.floe.consensus.placement;
 import io.floe.consensus.metadata.core.Draw;
 import io.floe.consensus.metadata.core.MetadataCommand.ReplaceReplica;
 import io.floe.consensus.metadata.core.RackSpread;
+import io.floe.consensus.metadata.core.SegmentRedundancy;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -121,12 +122,13 @@ final class RepairPlanner {
       ReplicaAssignment assignment,
       SegmentRecord segment,
       SegmentState.Sealed sealed) {
-    int wish = topic.copies(metadata.takerCount());
+    SegmentRedundancy redundancy = SegmentRedundancy.achievable(metadata, topic);
     List<ReplicaId> staying = staying(sealed.replicas());
-    if (staying.size() == sealed.replicas().size() && staying.size() >= wish) {
+    boolean isSufficient = redundancy.isSufficient(sealed, staying::contains);
+    if (staying.size() == sealed.replicas().size() && isSufficient) {
       // Of one that is damaged everywhere, each copy may have what the others lack.
       boolean isSound = !sealed.damaged() && staying.stream().allMatch(livenessView::isGood);
-      if (staying.size() > wish && isSound) {
+      if (isSound && redundancy.hasSurplus(sealed, staying::contains)) {
         shed(id, assignment, segment, sealed);
       } else if (!assignment.isAutomatic()) {
         moveToPreferred(id, assignment, segment, sealed);
@@ -136,10 +138,10 @@ final class RepairPlanner {
       }
       return;
     }
-    if (staying.size() < wish) {
+    if (!isSufficient) {
       copy(id, assignment, segment, sealed, staying, chosenLast(id, assignment, sealed));
     } else {
-      remove(id, segment, sealed, staying, wish);
+      remove(id, segment, sealed, staying, redundancy);
     }
   }
 
@@ -325,14 +327,17 @@ final class RepairPlanner {
       SegmentRecord segment,
       SegmentState.Sealed sealed,
       List<ReplicaId> staying,
-      int wish) {
+      SegmentRedundancy redundancy) {
     if (removals.size() >= bounds.removalsMax()) {
       return;
     }
     List<ReplicaId> good = staying.stream().filter(livenessView::isGood).toList();
     for (ReplicaId replica : sealed.replicas()) {
       // One that can still be read goes only when enough others can be read now.
-      boolean isEnough = livenessView.isGood(replica) ? good.size() >= wish : !good.isEmpty();
+      boolean isEnough =
+          livenessView.isGood(replica)
+              ? redundancy.isSufficient(sealed, good::contains)
+              : !good.isEmpty();
       if (!staying.contains(replica) && isEnough) {
         remove(id, segment, sealed, good, replica, false);
         return;

@@ -71,7 +71,7 @@ final class ReplaceDecision {
               + ", not on "
               + command.expected());
     }
-    Refusal problem = problem(state, topic, command, after);
+    Refusal problem = problem(state, topic, sealed, command, after);
     if (problem == null) {
       problem = expiredOffer(state, sealed, command);
     }
@@ -84,13 +84,18 @@ final class ReplaceDecision {
   }
 
   private static @Nullable Refusal problem(
-      MetadataState state, TopicRecord topic, ReplaceReplica command, List<ReplicaId> after) {
+      MetadataState state,
+      TopicRecord topic,
+      SegmentState.Sealed sealed,
+      ReplaceReplica command,
+      List<ReplicaId> after) {
+    SegmentRedundancy redundancy = SegmentRedundancy.achievable(state, topic);
     ReplicaId remove = command.remove();
     if (remove != null && !command.expected().contains(remove)) {
       return new Refusal(CONFLICT, "replica " + remove + " is none of the expected");
     }
     ReplicaId add = command.add();
-    if (remove != null && dropsHealthyBeforeLost(state, topic, remove, add, after)) {
+    if (remove != null && dropsHealthyBeforeLost(state, redundancy, sealed, remove, add, after)) {
       return new Refusal(
           CONFLICT,
           "segment "
@@ -99,8 +104,7 @@ final class ReplaceDecision {
               + remove);
     }
     if (add == null) {
-      int replicationFactor = topic.copies(state.takerCount());
-      return after.size() < replicationFactor
+      return !redundancy.isSufficient(sealed, after::contains)
           ? new Refusal(
               CONFLICT,
               "segment "
@@ -108,7 +112,7 @@ final class ReplaceDecision {
                   + " would have "
                   + after.size()
                   + " replicas, fewer than "
-                  + replicationFactor)
+                  + redundancy.replicas())
           : null;
     }
     if (!isRegistered(state, add)) {
@@ -158,16 +162,18 @@ final class ReplaceDecision {
   /// to last yet, so the one that it removes could be the only one left.
   private static boolean dropsHealthyBeforeLost(
       MetadataState state,
-      TopicRecord topic,
+      SegmentRedundancy redundancy,
+      SegmentState.Sealed sealed,
       ReplicaId remove,
       @Nullable ReplicaId add,
       List<ReplicaId> after) {
     if (!state.featureLevel().isAtLeast(FeatureLevel.COMPACTION) || !isRegistered(state, remove)) {
       return false;
     }
-    long registered = after.stream().filter(replica -> isRegistered(state, replica)).count();
-    return registered < after.size()
-        && (add != null || registered < topic.copies(state.takerCount()));
+    List<ReplicaId> registered =
+        after.stream().filter(replica -> isRegistered(state, replica)).toList();
+    return registered.size() < after.size()
+        && (add != null || !redundancy.isSufficient(sealed, registered::contains));
   }
 
   private static boolean isRegistered(MetadataState state, ReplicaId replica) {

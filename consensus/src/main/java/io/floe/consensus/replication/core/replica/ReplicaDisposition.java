@@ -1,5 +1,6 @@
 package io.floe.consensus.replication.core.replica;
 
+import io.floe.consensus.metadata.core.SegmentRedundancy;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.Disposition;
 import io.floe.consensus.replication.message.ReplicationMessage.Append;
 import io.floe.consensus.replication.message.ReplicationMessage.AskStatus;
@@ -33,7 +34,8 @@ public final class ReplicaDisposition {
   /// Whether a copy may go: the metadata does not list it and lists as many others as the topic
   /// wants. One that is not listed while others are wanted may be the next to be added.
   public static boolean isSuperfluous(SegmentState.Sealed sealed, ReplicaId self, int wished) {
-    return !sealed.replicas().contains(self) && sealed.replicas().size() >= wished;
+    return !sealed.replicas().contains(self)
+        && new SegmentRedundancy(wished).isSufficient(sealed, _ -> true);
   }
 
   /// What is answered about a segment that the metadata knows as sealed or deleted: there the
