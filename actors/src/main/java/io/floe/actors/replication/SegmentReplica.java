@@ -12,6 +12,7 @@ import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.storage.BatchRun;
 import io.floe.storage.DurabilityListener;
 import io.floe.storage.FenceAnswer;
@@ -530,11 +531,12 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
 
     @Override
     public void send(NodeId to, ReplicationMessage message) {
-      ReplicationMessage readable =
-          message instanceof ReplicationMessage.Status status
-              ? status.readableAt(shared.featureLevel().get())
-              : message;
-      shared.plane().send(to, readable);
+      shared.plane().send(to, message);
+    }
+
+    @Override
+    public FeatureLevel featureLevel() {
+      return shared.featureLevel().get();
     }
 
     @Override

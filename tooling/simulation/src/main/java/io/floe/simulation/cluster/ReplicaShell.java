@@ -10,6 +10,7 @@ import io.floe.consensus.replication.message.ReplicationMessage.Append;
 import io.floe.consensus.replication.message.ReplicationMessage.Fetched;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.simulation.World;
 import io.floe.simulation.cluster.ClusterNetwork.Payload;
 import java.util.List;
@@ -189,11 +190,12 @@ final class ReplicaShell implements ReplicaEffects {
       case ReplicationMessage.Nack nack -> world.count(ClusterFault.NACK);
       default -> {}
     }
-    ReplicationMessage readable =
-        message instanceof ReplicationMessage.Status status
-            ? status.readableAt(node.metadata().featureLevel())
-            : message;
-    node.send(to.value(), readable, Payload.NONE);
+    node.send(to.value(), message, Payload.NONE);
+  }
+
+  @Override
+  public FeatureLevel featureLevel() {
+    return node.metadata().featureLevel();
   }
 
   private void checkReport(ReplicationMessage.FenceReport report) {

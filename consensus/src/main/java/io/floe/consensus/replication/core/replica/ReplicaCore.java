@@ -234,7 +234,7 @@ public final class ReplicaCore {
   private void becomeOpen(ReplicaEffects effects) {
     become(ReplicaState.OPEN, "prepared");
     if (!isWriterHere) {
-      effects.send(segment.writer().node(), status());
+      effects.send(segment.writer().node(), status(effects));
     }
   }
 
@@ -372,20 +372,21 @@ public final class ReplicaCore {
 
   private void status(NodeId from, ReplicaEffects effects) {
     if (state != ReplicaState.FENCING) {
-      effects.send(from, status());
+      effects.send(from, status(effects));
     }
   }
 
-  private Status status() {
+  private Status status(ReplicaEffects effects) {
     return new Status(
-        segment.id(),
-        self.incarnation(),
-        life,
-        isPrepared ? durableEnd : segment.baseOffset(),
-        acceptedEnd,
-        state.isSealed() ? Fenced.SEALED : fencedAttempt,
-        state == ReplicaState.OPEN && isWritable,
-        inDoubt.isEmpty() ? 0 : inDoubt.getLast().to());
+            segment.id(),
+            self.incarnation(),
+            life,
+            isPrepared ? durableEnd : segment.baseOffset(),
+            acceptedEnd,
+            state.isSealed() ? Fenced.SEALED : fencedAttempt,
+            state == ReplicaState.OPEN && isWritable,
+            inDoubt.isEmpty() ? 0 : inDoubt.getLast().to())
+        .readableAt(effects.featureLevel());
   }
 
   private void leadership(ReplicaEvent.LeadershipChecked event, ReplicaEffects effects) {

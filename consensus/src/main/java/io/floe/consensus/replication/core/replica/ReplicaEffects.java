@@ -2,10 +2,14 @@ package io.floe.consensus.replication.core.replica;
 
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.FeatureLevel;
 
 /// What a copy wants done. The calls of one step are the effects in their order: the shell carries
 /// each out, or queues them, in that order. None may call the core again.
 public interface ReplicaEffects {
+
+  /// The cluster's present level, which limits what a message may contain.
+  FeatureLevel featureLevel();
 
   /// Create the file if there is none, get the producer table at the base (computed here, or from
   /// `source` by `FetchTable`), make name and table durable; then [ReplicaEvent.Prepared].

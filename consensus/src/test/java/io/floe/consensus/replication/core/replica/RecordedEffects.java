@@ -2,6 +2,7 @@ package io.floe.consensus.replication.core.replica;
 
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,6 +16,13 @@ final class RecordedEffects implements ReplicaEffects {
     List<String> taken = List.copyOf(lines);
     lines.clear();
     return taken;
+  }
+
+  FeatureLevel level = FeatureLevel.HIGHEST;
+
+  @Override
+  public FeatureLevel featureLevel() {
+    return level;
   }
 
   @Override

@@ -24,6 +24,7 @@ import io.floe.consensus.replication.core.replica.ReplicaEvent.StoreFailed;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.Unfinished;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.WriterWrote;
 import io.floe.consensus.replication.message.OffsetRange;
+import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.ReplicationMessage.Append;
 import io.floe.consensus.replication.message.ReplicationMessage.Fence;
 import io.floe.consensus.replication.message.ReplicationMessage.Fenced;
@@ -36,6 +37,7 @@ import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.WriterId;
 import java.util.List;
@@ -483,6 +485,18 @@ class ReplicaCoreTest {
     assertThat(step(copy, fence(1))).isEmpty();
     assertThat(step(copy, new LeadershipChecked(WRITER, 1))).isEmpty();
     assertThat(step(copy, new StatusAsked(WRITER))).isEmpty();
+  }
+
+  @Test
+  void reportsItsDoubtOnlyAtALevelThatCanReadIt() {
+    ReplicaCore copy = copy(start(12, 14, List.of(), List.of(new OffsetRange(12, 14))));
+    effects.level = FeatureLevel.COMPACTION;
+    step(copy, new StatusAsked(WRITER));
+    effects.level = FeatureLevel.CLUSTER_SETTINGS;
+    step(copy, new StatusAsked(WRITER));
+    assertThat(effects.sent)
+        .map(status -> ((ReplicationMessage.Status) status).doubtEnd())
+        .containsExactly(0L, 14L);
   }
 
   @Test
