@@ -4,41 +4,30 @@ import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.node.ReplicaRouter;
-import io.floe.consensus.placement.BalancePlan;
-import io.floe.consensus.placement.IdleTargets;
 import io.floe.consensus.placement.LivenessView;
-import io.floe.consensus.placement.RepairJob;
-import io.floe.consensus.placement.RepairPlan;
-import io.floe.consensus.placement.RollWanted;
 import io.floe.consensus.replication.core.repair.CopyPacer;
+import io.floe.consensus.replication.core.repair.RepairScheduler;
+import io.floe.consensus.replication.core.repair.SchedulerEvent;
+import io.floe.consensus.replication.core.repair.SchedulerEvent.Verification;
+import io.floe.consensus.replication.core.repair.SchedulerHost;
+import io.floe.consensus.replication.core.repair.SchedulerRules;
+import io.floe.consensus.replication.core.replica.SegmentKnowledge;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
-import io.floe.model.metadata.PartitionRecord;
-import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.ReplicationThrottle;
-import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
-import io.floe.model.metadata.TopicRecord;
 import io.floe.storage.ScrubResult;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -51,10 +40,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
-/// Brings this node's part of the cluster back to what the topics wish: copies sealed segments that
-/// have too few copies, completes its own copies that are short or damaged, has copies removed that
-/// are not needed any more, rolls open segments whose successors would have better places, hands
-/// leaders over when a node drains or has too many.
+/// The shell of this node's [RepairScheduler]. It runs a [RepairTask] for each repair, and passes
+/// verifications to the store, removals to the metadata log and rolls to the writers.
 public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
 
   /// What it is told.
@@ -77,27 +64,14 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
   private record ForTask(RepairTask task, RepairTask.Signal signal) implements Command {}
 
   /// The local replica was verified before another one is removed.
-  private record Verified(MetadataCommand.ReplaceReplica removal, @Nullable ScrubResult found)
-      implements Command {}
+  ///
+  /// @param found null when the store could not read it
+  private record Verified(@Nullable ScrubResult found) implements Command {}
 
   /// A proposal to remove a replica was answered or has timed out.
   private record RemovalEnded(boolean isSurplus) implements Command {}
 
-  private static final Duration TICK = Duration.ofSeconds(1);
   private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
-
-  /// Copies that come in at once: while one waits for its disk another one does for the metadata.
-  /// As many throttled ones may run besides, since they can take hours and must not delay repairs.
-  private static final int COPIES_MAX = 4;
-
-  /// A copy that failed is tried again after this.
-  private static final long DEFER_NANOS = 10_000_000_000L;
-
-  /// Leaders move only when the nodes were the same for so long.
-  private static final long CALM_NANOS = 30_000_000_000L;
-
-  /// A roll is not asked for again within this.
-  private static final long ROLL_NANOS = 10_000_000_000L;
 
   private final Replication.Parts parts;
   private final AtomicReference<@Nullable LivenessView> livenessView;
@@ -109,51 +83,8 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
   /// The segments of the tasks, for other threads.
   private final Set<SegmentId> copying;
 
-  private final Map<SegmentId, Long> deferredUntil = new HashMap<>();
-
-  /// Deferred copies that began without a session with their source, as they do after a start.
-  private final Map<SegmentId, NodeId> awaitedSources = new HashMap<>();
-
-  /// Copies that did not succeed so often.
-  private final Map<SegmentId, Integer> failures = new HashMap<>();
-
-  private final Map<SegmentId, Long> rolledAt = new HashMap<>();
-
-  /// Copies that the metadata lists here and that are not whole, with their partitions.
-  private final Map<SegmentId, PartitionId> wanted = new TreeMap<>();
-
-  /// The same, before the next plan has looked for their partitions.
-  private final Set<SegmentId> newlyWanted = new HashSet<>();
-
-  private final IdleTargets targets = new IdleTargets();
-
-  /// What the last plan wants copied here, the most urgent first.
-  private final Deque<RepairJob> due = new ArrayDeque<>();
-
-  /// What the last plan wants removed although nothing is wrong with it.
-  private final Deque<MetadataCommand.ReplaceReplica> surplus = new ArrayDeque<>();
-
-  private boolean isShedding;
-
-  private MetadataState state;
-  private Set<NodeId> lastLive = Set.of();
-  private Set<NodeId> lastGone = Set.of();
-  private Set<NodeId> lastDeprioritized = Set.of();
-  private long calmSinceNanos = System.nanoTime();
   private final CopyPacer pacer;
-  private int proposalsUnderWay;
-
-  /// Something changed since the last plan that another one may follow from: a plan looks at every
-  /// segment, and most ticks would find what the one before found.
-  private boolean isPlanDue = true;
-
-  /// Entries were applied since the last plan. Most change nothing for it.
-  private boolean isStateNew;
-
-  private final PlanPace pace = new PlanPace();
-
-  private boolean wasCalm;
-  private boolean hadRoom = true;
+  private final RepairScheduler scheduler;
 
   private Repairer(
       ActorContext<Command> context,
@@ -172,10 +103,12 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
     this.hasRoom = hasRoom;
     this.parts = parts;
     this.pacer = new CopyPacer(parts.repairBytesPerSecond(), System.nanoTime());
-    this.state = state;
     this.livenessView = livenessView;
     this.rolls = rolls;
-    timers.startTimerWithFixedDelay(Tick.TICK, TICK);
+    scheduler =
+        new RepairScheduler(
+            parts.self(), state, System.nanoTime(), SchedulerRules.SAFE, new Host());
+    timers.startTimerWithFixedDelay(Tick.TICK, Duration.ofNanos(RepairScheduler.TICK_NANOS));
   }
 
   /// @param copying is kept as the set of segments that are being copied here; for any thread
@@ -207,336 +140,42 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
   public Behavior<Command> onMessage(Command command) {
     switch (command) {
       case Applied applied -> applied.entries().forEach(this::onApplied);
-      case Wanted each -> {
-        newlyWanted.add(each.segment());
-        isPlanDue = true;
-      }
+      case Wanted each -> scheduler.step(new SchedulerEvent.Wanted(each.segment()));
       case Tick tick -> onTick();
       case ForTask each -> each.task().handle(each.signal());
-      case Verified verified -> verified(verified.removal(), verified.found());
-      case RemovalEnded ended -> onRemovalEnded(ended.isSurplus());
+      case Verified verified -> onVerified(verified.found());
+      case RemovalEnded ended -> scheduler.step(new SchedulerEvent.RemovalEnded(ended.isSurplus()));
     }
     return this;
   }
 
-  private void onRemovalEnded(boolean isSurplus) {
-    if (isSurplus) {
-      shedNext();
-    } else {
-      proposalsUnderWay--;
-      isPlanDue = true;
-    }
-  }
-
   private void onApplied(AppliedEntry applied) {
-    state = applied.state();
-    isStateNew = true;
-    for (MetadataEvent event : applied.events()) {
-      if (event instanceof MetadataEvent.ReplicaReplaced replaced) {
-        RepairTask task = tasks.get(replaced.segment());
-        if (task != null) {
-          task.stateChanged();
-        }
-        ReplicaId added = replaced.added();
-        if (added != null) {
-          targets.copied(added.node(), System.nanoTime());
-        }
-      } else if (event instanceof MetadataEvent.RewriteCommitted committed) {
-        committed.inputs().forEach(this::replaced);
-      } else if (event instanceof MetadataEvent.TopicDeleted
-          || event instanceof MetadataEvent.SegmentsGivenUp
-          || event instanceof MetadataEvent.PartitionsTrimmed) {
-        List.copyOf(tasks.values()).forEach(RepairTask::stateChanged);
-      }
-    }
-  }
-
-  /// Compaction has replaced a segment.
-  private void replaced(SegmentId input) {
-    failures.remove(input);
-    RepairTask task = tasks.get(input);
-    if (task != null) {
-      task.stateChanged();
-    }
+    scheduler.step(
+        new SchedulerEvent.Applied(applied.state(), applied.events(), System.nanoTime()));
   }
 
   private void onTick() {
-    LivenessView now = livenessView.get();
-    if (now == null) {
-      return;
-    }
-    long nanos = System.nanoTime();
-    if (!now.live().equals(lastLive)) {
-      lastLive = Set.copyOf(now.live());
-      calmSinceNanos = nanos;
-      isPlanDue = true;
-    }
-    boolean isCalm = nanos - calmSinceNanos >= CALM_NANOS;
-    isPlanDue |= isCalm != wasCalm || !now.gone().equals(lastGone);
-    isPlanDue |=
-        !now.deprioritized().equals(lastDeprioritized) || hasRoom.getAsBoolean() != hadRoom;
-    wasCalm = isCalm;
-    lastGone = Set.copyOf(now.gone());
-    lastDeprioritized = Set.copyOf(now.deprioritized());
-    hadRoom = hasRoom.getAsBoolean();
-    isPlanDue |= deferredUntil.values().removeIf(until -> until - nanos < 0);
-    isPlanDue |= resumeConnected();
-    isPlanDue |= rolledAt.values().removeIf(at -> nanos - at > ROLL_NANOS);
-    isPlanDue |= targets.tick(nanos);
-    if (isPlanDue || (isStateNew && pace.isRested(nanos))) {
-      isPlanDue = false;
-      isStateNew = false;
-      // With this actor's own metadata: what is published may be older, and no tick comes again.
-      plan(now.with(state), isCalm);
-      pace.planned(nanos, System.nanoTime());
+    LivenessView view = livenessView.get();
+    if (view != null) {
+      scheduler.step(new SchedulerEvent.Tick(view, hasRoom.getAsBoolean(), System.nanoTime()));
+      scheduler.step(new SchedulerEvent.TickEnded(System.nanoTime()));
     }
   }
 
-  /// Ends the deferral of copies whose source has connected, and returns whether there were any.
-  private boolean resumeConnected() {
-    int deferred = deferredUntil.size();
-    awaitedSources.forEach(
-        (segment, source) -> {
-          if (parts.plane().isConnected(source)) {
-            deferredUntil.remove(segment);
-          }
-        });
-    awaitedSources.keySet().retainAll(deferredUntil.keySet());
-    return deferredUntil.size() < deferred;
+  private void onVerified(@Nullable ScrubResult found) {
+    Verification result =
+        switch (found) {
+          case null -> new Verification.Unavailable();
+          case ScrubResult.Healthy healthy ->
+              new Verification.Intact(healthy.endOffset(), healthy.digest());
+          default -> new Verification.Damaged();
+        };
+    scheduler.step(new SchedulerEvent.Verified(result, view(), System.nanoTime()));
   }
 
-  private void plan(LivenessView now, boolean isCalm) {
-    placeWanted();
-    RepairPlan ofAll =
-        RepairPlan.plan(
-            now, RepairPlan.Bounds.DEFAULT, deferredUntil::containsKey, targets::isIdle);
-    targets.planned(ofAll.copies(), System.nanoTime());
-    RepairPlan plan = ofAll.of(parts.self().node());
-    due.clear();
-    plan.copies().stream().filter(job -> !tasks.containsKey(job.segment())).forEach(due::add);
-    beginCopies(now);
-    remove(plan.removals());
-    for (RollWanted wantedRoll : plan.rolls()) {
-      if (isCalm || wantedRoll.why() != RollWanted.Why.PREFERRED_LEADER) {
-        roll(wantedRoll.partition(), wantedRoll.segment(), wantedRoll.why().toString(), null);
-      }
-    }
-    boolean isDraining = state.nodes().stream().anyMatch(node -> node.isDraining());
-    if (isDraining || isCalm) {
-      balance(now);
-    }
-  }
-
-  private void balance(LivenessView now) {
-    for (BalancePlan.Move move :
-        BalancePlan.plan(now, BalancePlan.Settings.AUTOMATIC).of(parts.self().node())) {
-      if (rolledAt.putIfAbsent(move.segment(), System.nanoTime()) == null) {
-        String reason = move.reason().toString();
-        if (move.reason() == BalancePlan.Reason.COPIES) {
-          rolls.exchange(move.partition(), move.segment(), reason, move.from(), move.to());
-        } else {
-          rolls.roll(move.partition(), move.segment(), reason, move.next().writer().node());
-        }
-      }
-    }
-  }
-
-  private void roll(
-      PartitionId partition, SegmentId segment, String reason, @Nullable NodeId writer) {
-    if (rolledAt.putIfAbsent(segment, System.nanoTime()) == null) {
-      rolls.roll(partition, segment, reason, writer);
-    }
-  }
-
-  /// All of a plan at once: a node that is emptied, or lost, may have many thousand segments.
-  private void remove(List<RepairPlan.Removal> removals) {
-    surplus.clear();
-    boolean isIdle = proposalsUnderWay == 0;
-    for (RepairPlan.Removal removal : removals) {
-      if (removal.isSurplus()) {
-        surplus.add(removal.command());
-      } else if (isIdle) {
-        proposalsUnderWay++;
-        propose(removal.command(), outcome -> new RemovalEnded(false));
-      }
-    }
-    shed();
-  }
-
-  /// A copy that is as good as any other goes only after the one here, which stays, was read from
-  /// end to end: a damage that nobody has met yet would else become a loss. One at a time.
-  private void shed() {
-    while (!isShedding && !surplus.isEmpty()) {
-      MetadataCommand.ReplaceReplica next = surplus.remove();
-      Place place = find(next.partition(), next.segment());
-      // The plan may be older than the end of the one before.
-      if (place != null
-          && place.record().state() instanceof SegmentState.Sealed sealed
-          && sealed.replicas().equals(next.expected())) {
-        isShedding = true;
-        getContext()
-            .pipeToSelf(
-                parts.store().verify(next.segment(), parts.scrub().askedBytesPerSecond()),
-                (found, failure) -> new Verified(next, found));
-      }
-    }
-  }
-
-  /// @param found null when the store could not look, as at a copy that has no footer yet
-  private void verified(MetadataCommand.ReplaceReplica command, @Nullable ScrubResult found) {
-    LivenessView now = livenessView.get();
-    boolean isSound =
-        found instanceof ScrubResult.Healthy healthy
-            && healthy.endOffset() == command.endOffset()
-            && healthy.digest() == command.digest();
-    // That took a while: the others must still be there.
-    if (isSound && now != null && now.goodOf(command.expected()) == command.expected().size()) {
-      propose(command, outcome -> new RemovalEnded(true));
-      return;
-    }
-    if (found != null && !isSound) {
-      newlyWanted.add(command.segment());
-    }
-    deferredUntil.put(command.segment(), System.nanoTime() + DEFER_NANOS);
-    shedNext();
-  }
-
-  private void shedNext() {
-    isShedding = false;
-    isPlanDue |= surplus.isEmpty();
-    shed();
-  }
-
-  private void beginCopies(LivenessView now) {
-    completeOwn(now);
-    Iterator<RepairJob> jobs = due.iterator();
-    while (jobs.hasNext() && hadRoom && hasSlot(false)) {
-      RepairJob job = jobs.next();
-      List<NodeId> sources = job.sources().stream().map(ReplicaId::node).toList();
-      if (hasSlot(isThrottled(job.partition(), sources))) {
-        jobs.remove();
-        copy(job, sources);
-      }
-    }
-  }
-
-  private boolean hasSlot(boolean isThrottled) {
-    return tasks.values().stream()
-            .filter(task -> isThrottled(task.segment().partition(), task.sources()) == isThrottled)
-            .count()
-        < COPIES_MAX;
-  }
-
-  private boolean isThrottled(PartitionId partition, List<NodeId> sources) {
-    return ReplicationThrottle.limits(state, partition, sources, parts.self().node());
-  }
-
-  /// Looks for all at once: there may be as many as the store has copies.
-  private void placeWanted() {
-    if (newlyWanted.isEmpty()) {
-      return;
-    }
-    for (TopicRecord topic : state.topics()) {
-      for (PartitionRecord partition : topic.partitions()) {
-        for (SegmentRecord segment : partition.chain()) {
-          if (newlyWanted.contains(segment.id())) {
-            wanted.put(segment.id(), new PartitionId(topic.id(), partition.index()));
-          }
-        }
-      }
-    }
-    newlyWanted.clear();
-  }
-
-  private void completeOwn(LivenessView now) {
-    Iterator<Map.Entry<SegmentId, PartitionId>> all = wanted.entrySet().iterator();
-    while (all.hasNext() && hasSlot(false)) {
-      Map.Entry<SegmentId, PartitionId> each = all.next();
-      SegmentId id = each.getKey();
-      if (tasks.containsKey(id) || deferredUntil.containsKey(id)) {
-        continue;
-      }
-      Place place = find(each.getValue(), id);
-      if (place == null
-          || !(place.record().state() instanceof SegmentState.Sealed sealed)
-          || !sealed.replicas().contains(parts.self())) {
-        all.remove();
-        failures.remove(id);
-        continue;
-      }
-      List<NodeId> sources = new ArrayList<>();
-      for (ReplicaId replica : sealed.replicas()) {
-        if (!replica.equals(parts.self()) && now.isGood(replica)) {
-          sources.add(replica.node());
-        }
-      }
-      if (!sources.isEmpty() && hasSlot(isThrottled(place.partition(), sources))) {
-        begin(place, sealed, null, sources);
-      }
-    }
-  }
-
-  private void copy(RepairJob job, List<NodeId> sources) {
-    Place place = find(job.partition(), job.segment());
-    // The plan may be older than the end of this segment's last copy, here or elsewhere.
-    if (place != null
-        && !tasks.containsKey(job.segment())
-        && !deferredUntil.containsKey(job.segment())
-        && place.record().state() instanceof SegmentState.Sealed sealed
-        && sealed.replicas().equals(job.expected())) {
-      begin(place, sealed, job.remove(), sources);
-    }
-  }
-
-  private record Place(PartitionId partition, SegmentRecord record) {}
-
-  private @Nullable Place find(PartitionId id, SegmentId segment) {
-    PartitionRecord partition = state.partition(id);
-    if (partition != null) {
-      for (SegmentRecord record : partition.chain()) {
-        if (record.id().equals(segment)) {
-          return new Place(id, record);
-        }
-      }
-    }
-    return null;
-  }
-
-  /// @param from nodes with a copy, the one to prefer first
-  private void begin(
-      Place place, SegmentState.Sealed sealed, @Nullable ReplicaId replaced, List<NodeId> from) {
-    SegmentId id = place.record().id();
-    if (!copying.add(id)) {
-      // The OutputPuller has not let go of it yet.
-      deferredUntil.put(id, System.nanoTime() + TICK.toNanos());
-      return;
-    }
-    // A copy that cannot be read as it was sealed gives nothing, however often it is asked.
-    List<NodeId> sources = new ArrayList<>(from);
-    Collections.rotate(sources, -failures.getOrDefault(id, 0));
-    getContext()
-        .getLog()
-        .atInfo()
-        .addKeyValue("partition", place.partition())
-        .addKeyValue("segment", id)
-        .addKeyValue("sources", sources)
-        .log("copying a segment");
-    NodeId unconnected =
-        sources.stream().filter(node -> !parts.plane().isConnected(node)).findFirst().orElse(null);
-    TaskHost host = new TaskHost(place.partition(), id, unconnected);
-    RepairTask task =
-        new RepairTask(
-            parts,
-            SegmentDescription.of(place.partition(), place.record()),
-            sealed,
-            replaced,
-            ReplicaRouter.replicationFactor(state, place.partition()),
-            sources,
-            host,
-            place.record().isRewritten());
-    host.task = task;
-    tasks.put(id, task);
-    task.begin();
+  /// Only a tick starts work, and no tick is passed on before the first view.
+  private LivenessView view() {
+    return Objects.requireNonNull(livenessView.get());
   }
 
   private void propose(MetadataCommand command, Function<@Nullable Outcome, Command> answer) {
@@ -549,17 +188,85 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
             (outcome, failure) -> answer.apply(outcome));
   }
 
+  private final class Host implements SchedulerHost {
+    @Override
+    public boolean isConnected(NodeId node) {
+      return parts.plane().isConnected(node);
+    }
+
+    /// The [OutputPuller] may not have released the segment yet.
+    @Override
+    public boolean reserve(SegmentId segment) {
+      return copying.add(segment);
+    }
+
+    @Override
+    public void beginRepair(Repair repair) {
+      PartitionId partition = repair.partition();
+      SegmentId id = repair.segment().id();
+      getContext()
+          .getLog()
+          .atInfo()
+          .addKeyValue("partition", partition)
+          .addKeyValue("segment", id)
+          .addKeyValue("sources", repair.sources())
+          .log("copying a segment");
+      TaskHost host = new TaskHost(partition, id);
+      RepairTask task =
+          new RepairTask(
+              parts,
+              SegmentDescription.of(partition, repair.segment()),
+              repair.sealed(),
+              repair.replaced(),
+              ReplicaRouter.replicationFactor(scheduler.state(), partition),
+              repair.sources(),
+              host,
+              repair.segment().isRewritten());
+      host.task = task;
+      tasks.put(id, task);
+      task.begin();
+    }
+
+    @Override
+    public void segmentChanged(SegmentId segment) {
+      Objects.requireNonNull(tasks.get(segment)).stateChanged();
+    }
+
+    @Override
+    public void verify(SegmentId segment) {
+      getContext()
+          .pipeToSelf(
+              parts.store().verify(segment, parts.scrub().askedBytesPerSecond()),
+              (found, failure) -> new Verified(found));
+    }
+
+    @Override
+    public void proposeRemoval(MetadataCommand.ReplaceReplica removal, boolean isSurplus) {
+      propose(removal, outcome -> new RemovalEnded(isSurplus));
+    }
+
+    @Override
+    public void roll(
+        PartitionId partition, SegmentId segment, String reason, @Nullable NodeId writer) {
+      rolls.roll(partition, segment, reason, writer);
+    }
+
+    @Override
+    public void exchange(
+        PartitionId partition, SegmentId segment, String reason, NodeId from, NodeId to) {
+      rolls.exchange(partition, segment, reason, from, to);
+    }
+  }
+
   /// One copy's way to the rest.
   private final class TaskHost implements RepairTask.Host {
     private final PartitionId partition;
     private final SegmentId segment;
-    private final @Nullable NodeId unconnectedSource;
 
     /// Set before the task begins.
     private volatile @Nullable RepairTask task;
 
-    TaskHost(PartitionId partition, SegmentId segment, @Nullable NodeId unconnectedSource) {
-      this.unconnectedSource = unconnectedSource;
+    TaskHost(PartitionId partition, SegmentId segment) {
       this.partition = partition;
       this.segment = segment;
     }
@@ -581,7 +288,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
 
     @Override
     public FeatureLevel featureLevel() {
-      return state.featureLevel();
+      return scheduler.state().featureLevel();
     }
 
     private Command forTask(RepairTask.Signal signal) {
@@ -590,8 +297,10 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
 
     @Override
     public @Nullable SegmentState state() {
-      Place place = find(partition, segment);
-      return place == null ? null : place.record().state();
+      return SegmentKnowledge.of(scheduler.state(), partition, segment)
+              instanceof SegmentKnowledge.IsSealed known
+          ? known.sealed()
+          : null;
     }
 
     @Override
@@ -601,7 +310,8 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
 
     @Override
     public long throttle() {
-      return ReplicationThrottle.FOLLOWER.bytesPerSecond(state, parts.self().node(), partition);
+      return ReplicationThrottle.FOLLOWER.bytesPerSecond(
+          scheduler.state(), parts.self().node(), partition);
     }
 
     @Override
@@ -609,8 +319,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
 
     @Override
     public void installed() {
-      wanted.remove(segment);
-      newlyWanted.remove(segment);
+      scheduler.step(new SchedulerEvent.Installed(segment));
       onInstalled.accept(segment);
     }
 
@@ -620,21 +329,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
         return; // A write that failed is told by whoever waited for it.
       }
       copying.remove(segment);
-      isPlanDue = true;
-      if (isListed || state() == null) {
-        failures.remove(segment);
-      } else {
-        failures.merge(segment, 1, Integer::sum);
-        deferredUntil.put(segment, System.nanoTime() + DEFER_NANOS);
-        if (unconnectedSource != null) {
-          awaitedSources.put(segment, unconnectedSource);
-        }
-      }
-      LivenessView now = livenessView.get();
-      if (now != null) {
-        // A plan looks at every segment: many small copies must not wait for one each.
-        beginCopies(now.with(state));
-      }
+      scheduler.step(new SchedulerEvent.RepairEnded(segment, isListed, view(), System.nanoTime()));
     }
   }
 }

@@ -56,5 +56,11 @@ public enum ClusterBug {
   NO_PLAN_AFTER_A_LIVENESS_CHANGE,
 
   /// A sealer accepts fewer complete replicas than the ack quorum although none is damaged.
-  BELOW_QUORUM_WITHOUT_DAMAGE
+  BELOW_QUORUM_WITHOUT_DAMAGE,
+
+  /// The repair scheduler makes no plan when the back-off of a failed repair ends.
+  NO_PLAN_AFTER_A_REPAIR_BACKOFF,
+
+  /// The repair scheduler forgets a damaged replica when its repair fails.
+  DAMAGE_FORGOTTEN_AFTER_A_FAILED_REPAIR
 }

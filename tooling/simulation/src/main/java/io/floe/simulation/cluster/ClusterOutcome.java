@@ -4,6 +4,15 @@ package io.floe.simulation.cluster;
 /// the same segment, copy or batch. A [ClusterFault] says that something happened, this that the
 /// protocol dealt with it as `docs/internals/replication.md` says.
 public enum ClusterOutcome {
+  /// A repair waited for the repair rate or the follower throttle.
+  REPAIR_PACED,
+
+  /// A source refused a repair's fetch because of its leader throttle.
+  REPAIR_REFUSED_BY_A_BUSY_SOURCE,
+
+  /// A node verified its replica, and then proposed to remove a surplus one.
+  SURPLUS_REPLICA_VERIFIED,
+
   /// A writer was still at work when a recovery quorum of its copies was fenced, and stopped then.
   OLD_WRITER_STOPPED,
   /// What it could not tell the fate of was sent again, and acknowledged in a later segment.

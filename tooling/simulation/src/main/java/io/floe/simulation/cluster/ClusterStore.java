@@ -113,6 +113,10 @@ final class ClusterStore {
     return hasFailed;
   }
 
+  boolean isFull() {
+    return world.nowNanos() < fullUntilNanos;
+  }
+
   void slowDown(long nanos) {
     slowUntilNanos = world.nowNanos() + nanos;
   }
@@ -134,7 +138,7 @@ final class ClusterStore {
         default -> preparingUntilNanos = now + PREPARE_NANOS / 2;
       }
     }
-    if (now < fullUntilNanos) {
+    if (isFull()) {
       world.count(ClusterFault.DISK_FULL);
       return AppendQueue.Space.NO_SPACE;
     }

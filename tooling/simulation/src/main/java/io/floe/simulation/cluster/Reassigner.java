@@ -7,6 +7,7 @@ import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaAssignment;
 import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.ReplicationThrottle;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.simulation.World;
@@ -19,6 +20,9 @@ import java.util.TreeSet;
 
 /// An operator who assigns the replicas of a topic by hand, and the check that they arrive.
 final class Reassigner {
+  /// A segment takes about 75 ms.
+  private static final long THROTTLE_BYTES_PER_SECOND = 40_000;
+
   private final World<ClusterFault> world;
   private final MetadataLog log;
   private final TopicId topicId;
@@ -29,19 +33,37 @@ final class Reassigner {
     this.topicId = topicId;
   }
 
-  /// Reassigns a partition, cancels its reassignment, elects its leader or makes it automatic.
+  /// Reassigns a partition, cancels its reassignment, elects its leader or makes it automatic; or
+  /// changes a replication throttle.
   void act() {
     TopicRecord topic = Objects.requireNonNull(log.newest().topic(topicId));
     int index = world.below(topic.partitions().size());
-    switch (world.below(8)) {
+    switch (world.below(10)) {
       case 0 -> assign(index, List.of());
       case 1 -> log.run(new MetadataCommand.CancelReassignments(topicId, List.of(index)));
       case 2 -> log.run(new MetadataCommand.ElectPreferredLeaders(topicId, List.of(index)));
+      case 3 -> throttle(ReplicationThrottle.LEADER);
+      case 4 -> throttle(ReplicationThrottle.FOLLOWER);
       default -> {
         world.count(ClusterFault.PARTITION_REASSIGNED);
         assign(index, draw(topic.replicationFactor()));
       }
     }
+  }
+
+  /// Throttles all replicas of the topic, or one time in four lifts the throttle.
+  private void throttle(ReplicationThrottle side) {
+    long rate = world.below(4) == 0 ? ReplicationThrottle.UNLIMITED : THROTTLE_BYTES_PER_SECOND;
+    log.run(
+        new MetadataCommand.AlterBrokerSettings(
+            null,
+            List.of(new MetadataCommand.ConfigChange(side.rate().name(), Long.toString(rate)))));
+    log.run(
+        new MetadataCommand.AlterTopicConfigs(
+            topicId,
+            -1,
+            List.of(new MetadataCommand.ConfigChange(side.replicas().name(), "*")),
+            null));
   }
 
   /// Distinct nodes in a random order, whether they are up or not.

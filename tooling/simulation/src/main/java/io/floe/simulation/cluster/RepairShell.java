@@ -2,9 +2,11 @@ package io.floe.simulation.cluster;
 
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.replication.core.repair.CopyPacer;
 import io.floe.consensus.replication.core.repair.RepairCore;
 import io.floe.consensus.replication.core.repair.RepairEffects;
 import io.floe.consensus.replication.core.repair.RepairEvent;
+import io.floe.consensus.replication.core.repair.RepairState;
 import io.floe.consensus.replication.core.replica.ReplicaStart;
 import io.floe.consensus.replication.core.replica.SegmentKnowledge;
 import io.floe.consensus.replication.message.ReplicationMessage;
@@ -12,6 +14,7 @@ import io.floe.consensus.replication.message.ReplicationMessage.Fetched;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.ReplicaId;
+import io.floe.model.metadata.ReplicationThrottle;
 import io.floe.model.metadata.SegmentState;
 import io.floe.simulation.World;
 import io.floe.simulation.cluster.ClusterNetwork.Payload;
@@ -25,6 +28,9 @@ final class RepairShell implements RepairEffects {
   private static final long FETCH_TIMEOUT_NANOS = 40 * World.MILLISECOND;
   private static final long RETRY_NANOS = 30 * World.MILLISECOND;
 
+  private static final long BUSY_PAUSE_NANOS = 10 * World.MILLISECOND;
+  private static final int FETCH_BYTES_MAX = 1_000;
+
   private final SimulatedHost node;
   private final World<ClusterFault> world;
   final SegmentDescription segment;
@@ -33,8 +39,14 @@ final class RepairShell implements RepairEffects {
   boolean wasDamaged;
 
   final RepairCore core;
-  private SegmentState.Sealed sealed;
   private List<StoredBatch> incoming = List.of();
+
+  /// The fetch that was sent last; null after a busy source has refused it.
+  private @Nullable Fetch outstanding;
+
+  private long sends;
+
+  private record Fetch(NodeId source, long requestId, long from, long to) {}
 
   /// Null for a repair.
   private final @Nullable Pull pull;
@@ -55,7 +67,6 @@ final class RepairShell implements RepairEffects {
     this.node = node;
     this.pull = pull;
     this.segment = segment;
-    this.sealed = sealed;
     world = node.world;
     core =
         new RepairCore(
@@ -76,6 +87,8 @@ final class RepairShell implements RepairEffects {
 
   void fetched(Fetched fetched, List<StoredBatch> batches) {
     incoming = batches;
+    int sizeBytes = batches.stream().mapToInt(batch -> batch.info().sizeBytes()).sum();
+    node.repairs().copyPacer.received(sizeBytes, throttle(), world.nowNanos());
     long digest = core.acceptedDigest();
     long expected = fetched.fromOffset();
     boolean isValid = true;
@@ -92,6 +105,30 @@ final class RepairShell implements RepairEffects {
         new RepairEvent.FetchArrived(fetched, isValid && expected == fetched.nextOffset(), digest));
   }
 
+  void refused(ReplicationMessage.FetchRefused refused) {
+    Fetch fetch = outstanding;
+    if (refused.reason() != ReplicationMessage.FetchRefused.Reason.BUSY) {
+      step(new RepairEvent.FetchFailed(refused.requestId()));
+    } else if (fetch != null && fetch.requestId == refused.requestId()) {
+      node.history.outcome(ClusterOutcome.REPAIR_REFUSED_BY_A_BUSY_SOURCE);
+      outstanding = null;
+      world.after(
+          BUSY_PAUSE_NANOS,
+          node.inThisLife(() -> fetchInTurn(fetch, node.repairs().copyPacer.nextTurn())));
+    }
+  }
+
+  boolean isPull() {
+    return pull != null;
+  }
+
+  private long throttle() {
+    return pull == null
+        ? ReplicationThrottle.FOLLOWER.bytesPerSecond(
+            node.metadata(), node.nodeId(), segment.partition())
+        : ReplicationThrottle.UNLIMITED;
+  }
+
   private boolean isRewritten() {
     return node.history.isOutput(segment.id());
   }
@@ -103,10 +140,7 @@ final class RepairShell implements RepairEffects {
     switch (SegmentKnowledge.of(node.metadata(), segment.partition(), segment.id())) {
       case SegmentKnowledge.Unheard unheard -> {}
       case SegmentKnowledge.Unsealed unsealed -> {}
-      case SegmentKnowledge.IsSealed now -> {
-        sealed = now.sealed();
-        step(new RepairEvent.StateApplied(sealed));
-      }
+      case SegmentKnowledge.IsSealed now -> step(new RepairEvent.StateApplied(now.sealed()));
       case SegmentKnowledge.Gone gone -> step(new RepairEvent.Gone());
     }
   }
@@ -153,12 +187,36 @@ final class RepairShell implements RepairEffects {
 
   @Override
   public void fetch(NodeId source, long requestId, long from, long to) {
+    fetchInTurn(new Fetch(source, requestId, from, to), node.repairs().copyPacer.nextTurn());
+  }
+
+  private void fetchInTurn(Fetch fetch, CopyPacer.Turn turn) {
+    if (core.state() != RepairState.COPYING) {
+      return;
+    }
+    CopyPacer pacer = node.repairs().copyPacer;
+    long pauseNanos = pacer.pauseNanos(turn, throttle(), world.nowNanos());
+    if (pauseNanos > 0) {
+      node.history.outcome(ClusterOutcome.REPAIR_PACED);
+      world.after(pauseNanos, node.inThisLife(() -> fetchInTurn(fetch, turn)));
+      return;
+    }
+    outstanding = fetch;
+    long send = ++sends;
+    int maxBytes = Math.min(FETCH_BYTES_MAX, pacer.fetchBytes(throttle()));
     node.send(
-        source.value(),
-        new ReplicationMessage.Fetch(requestId, segment.id(), from, to, 1_000, true),
+        fetch.source.value(),
+        new ReplicationMessage.Fetch(
+            fetch.requestId, segment.id(), fetch.from, fetch.to, maxBytes, true),
         Payload.NONE);
     world.after(
-        FETCH_TIMEOUT_NANOS, node.inThisLife(() -> step(new RepairEvent.FetchFailed(requestId))));
+        FETCH_TIMEOUT_NANOS,
+        node.inThisLife(
+            () -> {
+              if (send == sends && outstanding != null) {
+                step(new RepairEvent.FetchFailed(fetch.requestId));
+              }
+            }));
   }
 
   @Override
@@ -185,13 +243,15 @@ final class RepairShell implements RepairEffects {
                       if (isWhole) {
                         node.history.trace.copied(node.nodeId().value(), segment.id(), endOffset);
                       }
+                      if (isWhole && node.repairs().get(segment.id()) == this && pull == null) {
+                        node.repairs().installed(segment.id());
+                      }
                       step(isWhole ? new RepairEvent.Finished() : new RepairEvent.Unfinished());
                     }));
   }
 
   @Override
   public void proposeReplaceReplica(SegmentState.Sealed seen, @Nullable ReplicaId replaced) {
-    node.repairs().offered(segment.id(), seen);
     node.submit(
         MetadataCommand.ReplaceReplica.offering(
             node.metadata().featureLevel(),
@@ -226,16 +286,11 @@ final class RepairShell implements RepairEffects {
 
   @Override
   public void failed(String why) {
-    world.after(RETRY_NANOS, node.inThisLife(this::retry));
-  }
-
-  private void retry() {
-    List<NodeId> sources =
-        pull == null ? node.repairs().sources(sealed.replicas()) : List.of(pull.source);
-    if (sources.isEmpty()) {
-      world.after(RETRY_NANOS, node.inThisLife(this::retry));
+    if (pull == null) {
+      end(false);
     } else {
-      step(new RepairEvent.Retry(sources));
+      world.after(
+          RETRY_NANOS, node.inThisLife(() -> step(new RepairEvent.Retry(List.of(pull.source)))));
     }
   }
 
@@ -247,8 +302,14 @@ final class RepairShell implements RepairEffects {
         node.history.outcome(ClusterOutcome.DAMAGED_COPY_MADE_ANEW);
       }
     }
-    node.later(() -> node.repairs().forget(this));
-    if (pull != null) {
+    end(isListed);
+  }
+
+  private void end(boolean isListed) {
+    if (pull == null) {
+      node.later(() -> node.repairs().repairEnded(this, isListed));
+    } else {
+      node.later(() -> node.repairs().pullEnded(this));
       node.later(() -> pull.onEnded.accept(isListed));
     }
   }

@@ -167,7 +167,7 @@ final class RouterShell implements ReplicaRouter.Host {
 
   @Override
   public void repairWanted(SegmentId segment) {
-    // NodeRepairs finds the replica by itself, as the scrubber would.
+    node.repairs().wanted(segment);
     node.world.tell(() -> node + ": segment " + segment + " needs a repair");
   }
 

@@ -13,6 +13,7 @@ import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.consensus.replication.core.WriterState;
 import io.floe.consensus.replication.core.repair.RepairEvent;
+import io.floe.consensus.replication.core.repair.SourcePacer;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
 import io.floe.consensus.replication.core.replica.ReplicaStart;
 import io.floe.consensus.replication.message.ReplicationMessage;
@@ -89,7 +90,6 @@ final class SimulatedHost implements ClusterStore.Listener {
   private final ClusterNetwork network;
   private final MetadataLog log;
   private final ClusterStore store;
-  private final NodeRepairs repairs;
 
   /// Nobody starts it before.
   private long downUntilNanos;
@@ -112,6 +112,7 @@ final class SimulatedHost implements ClusterStore.Listener {
   private @Nullable SealShell seals;
 
   private @Nullable RouterShell router;
+  private @Nullable SchedulerShell repairs;
   private @Nullable CompactorShell compactor;
 
   /// Replicas whose footers startup recovery is writing.
@@ -187,7 +188,6 @@ final class SimulatedHost implements ClusterStore.Listener {
     store.listen(this);
     livenessView = new SimulatedDetectors(this, nodes, network);
     startup = new StartupShell(this, log);
-    repairs = new NodeRepairs(this);
   }
 
   // ---- who
@@ -237,8 +237,12 @@ final class SimulatedHost implements ClusterStore.Listener {
     return Objects.requireNonNull(metadata().topic(partition.topic())).replicationFactor();
   }
 
-  NodeRepairs repairs() {
-    return repairs;
+  SchedulerShell repairs() {
+    return Objects.requireNonNull(repairs);
+  }
+
+  private @Nullable RepairShell repairOf(SegmentId segment) {
+    return repairs == null ? null : repairs.get(segment);
   }
 
   boolean isUp() {
@@ -277,7 +281,7 @@ final class SimulatedHost implements ClusterStore.Listener {
   boolean isQuiet() {
     return seals != null
         && seals.core.isIdle()
-        && repairs.isEmpty()
+        && repairs().all().isEmpty()
         && applied == log.newestIndex();
   }
 
@@ -294,8 +298,8 @@ final class SimulatedHost implements ClusterStore.Listener {
     replicas.values().forEach(copy -> state.append("\n  ").append(copy.core));
     if (seals != null) {
       seals.core.sealers().forEach(sealer -> state.append("\n  ").append(sealer));
+      repairs().all().forEach(repair -> state.append("\n  ").append(repair.core));
     }
-    repairs.all().forEach(repair -> state.append("\n  ").append(repair.core));
     return state.toString();
   }
 
@@ -368,6 +372,7 @@ final class SimulatedHost implements ClusterStore.Listener {
     process = self.incarnation().value();
     world.tell(() -> this + ": process " + process + " serves");
     seals = new SealShell(this);
+    repairs = new SchedulerShell(this);
     recovered.forEach(
         (segment, start) -> {
           if (!start.isWritable()) {
@@ -456,7 +461,7 @@ final class SimulatedHost implements ClusterStore.Listener {
     seals = null;
     router = null;
     compactor = null;
-    repairs.forget();
+    repairs = null;
     livenessView = new SimulatedDetectors(this, nodes, network);
     begun.clear();
     sessions.clear();
@@ -575,9 +580,9 @@ final class SimulatedHost implements ClusterStore.Listener {
       case ReplicationMessage.Fetch m -> serve(from, m);
       case ReplicationMessage.Fetched m -> fetched(m, payload.batches());
       case ReplicationMessage.FetchRefused m -> {
-        RepairShell repair = repairs.get(m.segment());
+        RepairShell repair = repairOf(m.segment());
         if (repair != null) {
-          repair.step(new RepairEvent.FetchFailed(m.requestId()));
+          repair.refused(m);
         } else {
           onReplica(m.segment(), new ReplicaEvent.FetchFailed(m.requestId()));
         }
@@ -597,7 +602,7 @@ final class SimulatedHost implements ClusterStore.Listener {
         }
       }
       case ReplicationMessage.FetchedTable m -> {
-        RepairShell repair = repairs.get(m.segment());
+        RepairShell repair = repairOf(m.segment());
         ReplicaShell copy = replicas.get(m.segment());
         byte[] table = Objects.requireNonNull(payload.table());
         if (m.requestId() == TABLE_AT_END) {
@@ -641,13 +646,21 @@ final class SimulatedHost implements ClusterStore.Listener {
       refuse(from, fetch, ReplicationMessage.FetchRefused.Reason.NO_COPY);
       return;
     }
+    SourcePacer pacer = repairs().sourcePacer;
+    int maxBytes =
+        Math.min(
+            fetch.maxBytes(), pacer.allowedBytes(metadata(), fetch.segment(), world.nowNanos()));
+    if (maxBytes == 0) {
+      refuse(from, fetch, ReplicationMessage.FetchRefused.Reason.BUSY);
+      return;
+    }
     int first = file.countTo(fetch.fromOffset());
     List<StoredBatch> batches = new ArrayList<>();
     int bytes = 0;
     for (StoredBatch batch : file.batches.subList(Math.min(first, file.synced), file.synced)) {
       if (batch.endOffset() > fetch.toOffset()
           || file.bad.contains(batch.baseOffset())
-          || (!batches.isEmpty() && bytes + batch.info().sizeBytes() > fetch.maxBytes())) {
+          || (!batches.isEmpty() && bytes + batch.info().sizeBytes() > maxBytes)) {
         break;
       }
       batches.add(batch);
@@ -657,6 +670,7 @@ final class SimulatedHost implements ClusterStore.Listener {
       refuse(from, fetch, ReplicationMessage.FetchRefused.Reason.BEYOND_END);
       return;
     }
+    pacer.sent(metadata(), fetch.segment(), bytes, world.nowNanos());
     send(
         from,
         new Fetched(
@@ -678,7 +692,7 @@ final class SimulatedHost implements ClusterStore.Listener {
   }
 
   private void fetched(Fetched fetched, List<StoredBatch> batches) {
-    RepairShell repair = repairs.get(fetched.segment());
+    RepairShell repair = repairOf(fetched.segment());
     ReplicaShell copy = replicas.get(fetched.segment());
     if (repair != null) {
       repair.fetched(fetched, batches);
@@ -703,7 +717,7 @@ final class SimulatedHost implements ClusterStore.Listener {
               if (writer != null && writer.isLive()) {
                 writer.durable(endOffset);
               }
-              RepairShell repair = repairs.get(segment);
+              RepairShell repair = repairOf(segment);
               if (repair != null) {
                 repair.step(new RepairEvent.Durable(endOffset));
               }
@@ -716,7 +730,7 @@ final class SimulatedHost implements ClusterStore.Listener {
     inThisLife(
             () -> {
               onReplica(segment, new ReplicaEvent.Prepared());
-              RepairShell repair = repairs.get(segment);
+              RepairShell repair = repairOf(segment);
               if (repair != null) {
                 repair.step(new RepairEvent.Prepared());
               }
@@ -874,6 +888,7 @@ final class SimulatedHost implements ClusterStore.Listener {
       applied++;
       if (seals != null) {
         seals.step(new SealEvent.Applied(metadata(), List.of(log.eventAt(applied))));
+        repairs().applied(log.eventAt(applied));
       }
       apply(before, metadata());
       if (router != null) {
@@ -923,8 +938,8 @@ final class SimulatedHost implements ClusterStore.Listener {
   }
 
   private void gone(SegmentId segment) {
-    RepairShell repair = repairs.get(segment);
-    if (repair != null) {
+    RepairShell repair = repairOf(segment);
+    if (repair != null && repair.isPull()) {
       repair.step(new RepairEvent.Gone());
     }
   }
@@ -932,10 +947,6 @@ final class SimulatedHost implements ClusterStore.Listener {
   private void applySegment(PartitionId pid, SegmentRecord segment) {
     if (segment.state() instanceof SegmentState.Open && segment.replicas().contains(replica())) {
       applyOpen(pid, segment);
-    }
-    RepairShell repair = repairs.get(segment.id());
-    if (repair != null) {
-      repair.stateApplied();
     }
   }
 
@@ -1277,7 +1288,7 @@ final class SimulatedHost implements ClusterStore.Listener {
     if (seals != null) {
       if (isPlanDue) {
         livenessView.check(seals::step);
-        repairs.plan();
+        repairs().tick();
       }
       seals.step(new SealEvent.Tick(world.below(Integer.MAX_VALUE), livenessView.heard()));
     }

@@ -16,6 +16,7 @@ import io.floe.consensus.replication.core.WriterState;
 import io.floe.consensus.replication.core.lifecycle.AppendQueue;
 import io.floe.consensus.replication.core.lifecycle.DiskStallDetector;
 import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
+import io.floe.consensus.replication.core.lifecycle.ReplicaExchange;
 import io.floe.consensus.replication.core.lifecycle.RollCoordinator;
 import io.floe.consensus.replication.core.lifecycle.RollEffects;
 import io.floe.consensus.replication.core.lifecycle.RollLimits;
@@ -359,8 +360,12 @@ final class WriterShell implements WriterEffects {
   ///
   /// @param to the next segment's writer, or null to let the planner choose
   void roll(String reason, @Nullable NodeId to) {
+    roll(reason, to, null);
+  }
+
+  void roll(String reason, @Nullable NodeId to, @Nullable ReplicaExchange exchange) {
     isRollLate |= core.state() == WriterState.OPEN && node.isMetadataAway();
-    rolls.rollRequested(reason, to, null);
+    rolls.rollRequested(reason, to, exchange);
     afterEvent();
   }
 

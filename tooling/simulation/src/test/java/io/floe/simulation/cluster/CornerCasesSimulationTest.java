@@ -106,6 +106,19 @@ class CornerCasesSimulationTest {
   }
 
   @Test
+  void throttledMovesWaitForTheTargetAndTheSource() {
+    endsWith(
+        Special.ASSIGNMENTS,
+        EnumSet.of(ClusterOutcome.REPAIR_PACED, ClusterOutcome.REPAIR_REFUSED_BY_A_BUSY_SOURCE),
+        ClusterFault.REPLICA_REPLACED);
+  }
+
+  @Test
+  void aSurplusReplicaGoesAfterAnotherOneWasVerified() {
+    endsWith(Special.ASSIGNMENTS, EnumSet.of(ClusterOutcome.SURPLUS_REPLICA_VERIFIED));
+  }
+
+  @Test
   void aDamagedReplicaOfAnOpenSegmentIsFoundByItsRecovery() {
     endsWith(ClusterOutcome.SEALED_IN_SPITE_OF_DAMAGE, ClusterFault.BIT_FLIP_IN_OPEN);
   }

@@ -69,12 +69,12 @@ class PlantedClusterBugsSimulationTest {
   private static long firstSeed(ClusterBug bug) {
     return switch (bug) {
       case RECOVERY_QUORUM_ONE_LESS -> 14;
-      case NO_ATTEMPT_CHECK_AT_THE_COMMIT -> 108;
+      case NO_ATTEMPT_CHECK_AT_THE_COMMIT -> 278;
       case WIPED_STORE_COUNTS -> 290;
       case APPEND_AFTER_A_PROPOSED_ROLL -> 8;
       case PAGE_CACHE_COUNTED_DURABLE -> 14;
       case IN_DOUBT_MARK_LOST -> 20;
-      case UNSYNCED_NOT_IN_DOUBT -> 63;
+      case UNSYNCED_NOT_IN_DOUBT -> 102;
       case DAMAGED_COUNTED_AS_SHORT -> 40;
       case FENCE_WITHOUT_CREATING -> 286;
       case ORPHANS_CLEANED_BY_OLDER_METADATA -> 52;
@@ -83,11 +83,13 @@ class PlantedClusterBugsSimulationTest {
       case LEADERSHIP_NOT_CHECKED -> 139;
       case ASKED_WHILE_PROPOSED -> 89;
       case FORMER_STORE_REGISTERED_LATE -> 105;
-      case LOST_SESSION_NEVER_RESTORED -> 7;
+      case LOST_SESSION_NEVER_RESTORED -> 12;
       case WRITER_NOT_STOPPED_BY_A_FENCE -> 26;
       case DOWN_REPLICA_COUNTED_AS_LOST -> 10;
       case BELOW_QUORUM_WITHOUT_DAMAGE -> 5;
       case NO_PLAN_AFTER_A_LIVENESS_CHANGE -> 2;
+      case NO_PLAN_AFTER_A_REPAIR_BACKOFF -> 666;
+      case DAMAGE_FORGOTTEN_AFTER_A_FAILED_REPAIR -> 5;
       default -> 1;
     };
   }
@@ -131,6 +133,8 @@ class PlantedClusterBugsSimulationTest {
           LOST_SESSION_NEVER_RESTORED,
           IDLE_REPLICA_IGNORES_A_FENCE,
           NO_SEAL_AFTER_A_WRITER_RESTART,
+          NO_PLAN_AFTER_A_REPAIR_BACKOFF,
+          DAMAGE_FORGOTTEN_AFTER_A_FAILED_REPAIR,
           NO_PLAN_AFTER_A_LIVENESS_CHANGE ->
           List.of("liveness");
       case LEADERSHIP_NOT_CHECKED, ASKED_WHILE_PROPOSED -> List.of("I20");

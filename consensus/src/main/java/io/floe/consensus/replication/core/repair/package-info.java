@@ -1,5 +1,6 @@
-/// Completing a copy of a sealed segment that was lost, damaged or left behind. Pure: no Pekko,
-/// I/O, clock or thread.
+/// Repair of sealed segments: when a node copies and removes replicas (`RepairScheduler`), one copy
+/// (`RepairCore`), and the rate of all copies (`CopyPacer`, `SourcePacer`). Pure: no Pekko, I/O,
+/// clock or thread.
 @NullMarked
 package io.floe.consensus.replication.core.repair;
 

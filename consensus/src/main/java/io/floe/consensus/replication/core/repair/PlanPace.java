@@ -1,4 +1,4 @@
-package io.floe.actors.replication;
+package io.floe.consensus.replication.core.repair;
 
 /// How often to plan when nothing urgent happened: a plan looks at every segment, and some cluster
 /// changes each second. A small one is planned at once, one with a million segments now and then.

@@ -1,4 +1,4 @@
-package io.floe.actors.replication;
+package io.floe.consensus.replication.core.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
