@@ -24,10 +24,10 @@ import io.floe.api.admin.TopicSpec;
 import io.floe.api.admin.TrimResult;
 import io.floe.api.admin.UpgradeStatus;
 import io.floe.api.admin.VerificationReport;
+import io.floe.api.health.Findings;
 import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.peer.PeerRpc;
-import io.floe.api.peer.PeerService;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.ClusterStatus;
@@ -37,7 +37,6 @@ import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
-import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.storage.SegmentStore;
@@ -107,6 +106,7 @@ public final class NodeAdmin implements Admin {
       Supplier<ClusterStatus> status,
       ReplicationOperations replication,
       PeerRpc peers,
+      Findings findings,
       LimitRefusals refusals) {
     this(
         new NodeView(
@@ -121,7 +121,7 @@ public final class NodeAdmin implements Admin {
         replication,
         peers,
         refusals);
-    NodeFindings.serve(peers, PeerService.NODE_FINDINGS, refusals::findings);
+    NodeFindings.serve(peers, findings);
   }
 
   /// Proposes any command, without the checks of the typed operations. Tests use it to reach states
@@ -207,31 +207,14 @@ public final class NodeAdmin implements Admin {
 
   @Override
   public CompletionStage<ClusterHealth> health(Caller caller) {
-    CompletionStage<List<ClusterHealth.Finding>> security = askNodes(PeerService.SECURITY_FINDINGS);
-    CompletionStage<List<ClusterHealth.Finding>> transactions =
-        node.metadata().get().featureLevel().number() < FeatureLevel.TRANSACTIONS.number()
-            ? completedStage(List.of())
-            : askNodes(PeerService.TRANSACTION_FINDINGS);
-    CompletionStage<List<ClusterHealth.Finding>> compaction =
-        node.metadata().get().featureLevel().isAtLeast(FeatureLevel.COMPACTION)
-            ? askNodes(PeerService.COMPACTION_FINDINGS)
-            : completedStage(List.of());
-    CompletionStage<List<ClusterHealth.Finding>> others = askNodes(PeerService.NODE_FINDINGS);
+    CompletionStage<List<ClusterHealth.Finding>> ofNodes =
+        peers == null ? completedStage(List.of()) : NodeFindings.ask(peers, node.liveness().live());
     return quorum
         .describe()
         .handleAsync(
             (view, _) -> Reports.health(node.liveness(), view, node.status().get()), BACKGROUND)
         .thenCompose(upgrades::withNote)
-        .thenCombine(security, NodeFindings::addTo)
-        .thenCombine(transactions, NodeFindings::addTo)
-        .thenCombine(compaction, NodeFindings::addTo)
-        .thenCombine(others, NodeFindings::addTo);
-  }
-
-  private CompletionStage<List<ClusterHealth.Finding>> askNodes(PeerService service) {
-    return peers == null
-        ? completedStage(List.of())
-        : NodeFindings.ask(peers, service, node.liveness().live());
+        .thenCombine(ofNodes, NodeFindings::addTo);
   }
 
   @Override

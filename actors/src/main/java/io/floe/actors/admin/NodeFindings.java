@@ -3,7 +3,9 @@ package io.floe.actors.admin;
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.ClusterHealth.Finding;
 import io.floe.api.admin.tunnel.ReportCodec;
+import io.floe.api.health.Findings;
 import io.floe.api.peer.PeerRpc;
+import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
 import io.floe.model.NodeId;
 import java.nio.ByteBuffer;
@@ -23,15 +25,34 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Asks the live nodes for findings that only each of them knows. A node that does not answer, such
-/// as one of an older release, contributes nothing.
+/// Exchanges the findings of each node's [Findings] registry. A node that does not respond
+/// contributes nothing.
 final class NodeFindings {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
+  /// What a node of 0.2.0 calls and serves instead of [PeerService#NODE_FINDINGS].
+  private static final List<PeerService> OLDER_SERVICES =
+      List.of(
+          PeerService.SECURITY_FINDINGS,
+          PeerService.TRANSACTION_FINDINGS,
+          PeerService.COMPACTION_FINDINGS);
+
   private NodeFindings() {}
 
-  /// Answers the other nodes. `findings` must not block.
-  static void serve(PeerRpc peers, PeerService service, Supplier<List<Finding>> findings) {
+  /// Responds to the other nodes.
+  ///
+  /// An older node shows findings of any kind from any of its services, so one service carries them
+  /// all. It must be the one for security: the older node calls that at every feature level, and
+  /// merges equal findings, such as those about a shared certificate, only within a service.
+  static void serve(PeerRpc peers, Findings findings) {
+    serve(peers, PeerService.NODE_FINDINGS, findings::collect);
+    for (PeerService service : OLDER_SERVICES) {
+      serve(
+          peers, service, service == PeerService.SECURITY_FINDINGS ? findings::collect : List::of);
+    }
+  }
+
+  private static void serve(PeerRpc peers, PeerService service, Supplier<List<Finding>> findings) {
     peers.serve(
         service,
         (_, _, reply) ->
@@ -41,20 +62,10 @@ final class NodeFindings {
   }
 
   /// Equal findings of several nodes become one. The stage never fails.
-  static CompletionStage<List<Finding>> ask(
-      PeerRpc peers, PeerService service, Collection<NodeId> nodes) {
+  static CompletionStage<List<Finding>> ask(PeerRpc peers, Collection<NodeId> nodes) {
     SortedMap<NodeId, CompletableFuture<List<Finding>>> answers = new TreeMap<>();
     for (NodeId node : nodes) {
-      answers.put(
-          node,
-          peers
-              .call(node, service, ByteBuffer.allocate(0), TIMEOUT)
-              .thenApply(
-                  bytes ->
-                      ReportCodec.decodeHealth(StandardCharsets.UTF_8.decode(bytes).toString())
-                          .findings())
-              .exceptionally(_ -> List.of())
-              .toCompletableFuture());
+      answers.put(node, askNode(peers, node).toCompletableFuture());
     }
     return CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new))
         .thenApply(
@@ -71,6 +82,38 @@ final class NodeFindings {
                   .map(each -> on(each.getValue(), each.getKey()))
                   .toList();
             });
+  }
+
+  private static CompletionStage<List<Finding>> askNode(PeerRpc peers, NodeId node) {
+    return call(peers, node, PeerService.NODE_FINDINGS)
+        .exceptionallyCompose(
+            failure ->
+                // An older node refuses the call. A node that timed out would do so again.
+                failure.getCause() instanceof PeerRpcException cause && cause.isUndone()
+                    ? askOlderNode(peers, node)
+                    : CompletableFuture.completedStage(List.of()));
+  }
+
+  private static CompletionStage<List<Finding>> askOlderNode(PeerRpc peers, NodeId node) {
+    CompletionStage<List<Finding>> all = CompletableFuture.completedStage(List.of());
+    for (PeerService service : OLDER_SERVICES) {
+      all =
+          all.thenCombine(
+              call(peers, node, service).exceptionally(_ -> List.of()),
+              (some, more) -> Stream.concat(some.stream(), more.stream()).toList());
+    }
+    return all;
+  }
+
+  /// Fails with a `CompletionException` around the cause.
+  private static CompletionStage<List<Finding>> call(
+      PeerRpc peers, NodeId node, PeerService service) {
+    return peers
+        .call(node, service, ByteBuffer.allocate(0), TIMEOUT)
+        .thenApply(
+            bytes ->
+                ReportCodec.decodeHealth(StandardCharsets.UTF_8.decode(bytes).toString())
+                    .findings());
   }
 
   private static Finding on(List<NodeId> nodes, Finding finding) {

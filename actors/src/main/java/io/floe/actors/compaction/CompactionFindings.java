@@ -1,16 +1,12 @@
 package io.floe.actors.compaction;
 
-import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.ClusterHealth.Finding;
 import io.floe.api.admin.ClusterHealth.Severity;
 import io.floe.api.admin.PartitionName;
-import io.floe.api.admin.tunnel.ReportCodec;
-import io.floe.api.peer.PeerRpc;
-import io.floe.api.peer.PeerService;
+import io.floe.api.health.FindingSource;
 import io.floe.consensus.compaction.CompactionPolicy;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicRecord;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,7 +18,7 @@ import java.util.function.Supplier;
 /// The findings about blocked and stuck compaction in the partitions that this node leads.
 ///
 /// Thread-safety: any thread.
-public final class CompactionFindings {
+public final class CompactionFindings implements FindingSource {
   /// The report must fit one small message.
   private static final int FINDINGS_MAX = 10;
 
@@ -44,18 +40,9 @@ public final class CompactionFindings {
     this.stuckAfter = stuckAfter;
   }
 
-  /// Answers [PeerService#COMPACTION_FINDINGS].
-  public void serve(PeerRpc peers) {
-    peers.serve(
-        PeerService.COMPACTION_FINDINGS,
-        (_, _, reply) ->
-            reply.send(
-                StandardCharsets.UTF_8.encode(
-                    ReportCodec.encodeHealth(new ClusterHealth(findings(), List.of())))));
-  }
-
   /// One finding for each obstacle. A stuck pass comes first, because it delays all others.
-  List<Finding> findings() {
+  @Override
+  public List<Finding> findings() {
     MetadataState state = metadata.get();
     List<Finding> findings = new ArrayList<>();
     Map<String, List<Affected>> blocked = new LinkedHashMap<>();

@@ -34,6 +34,7 @@ import io.floe.actors.replication.Replication;
 import io.floe.actors.transaction.NodeTransactions;
 import io.floe.actors.transaction.TransactionSettings;
 import io.floe.api.Caller;
+import io.floe.api.health.Findings;
 import io.floe.api.limits.LimitRefusals;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.Metrics;
@@ -237,7 +238,7 @@ final class NodeComponents {
     log.transactions().start();
     reachable(reachable);
     replicationMetrics.sealedAtStart(plan.toSeal().size());
-    registerMetrics(parts);
+    registerMetricsAndFindings(parts);
   }
 
   private void startCompaction(CompactionParts parts) {
@@ -249,8 +250,9 @@ final class NodeComponents {
             PeerService.COMPACTION, new CompactionServer(parts, compactor, replication.puller()));
   }
 
-  private void registerMetrics(NodeGuardian.Parts parts) {
+  private void registerMetricsAndFindings(NodeGuardian.Parts parts) {
     Metrics metrics = log.metrics();
+    Findings findings = log.findings();
     metrics.register(traffic);
     metrics.register(replicationMetrics);
     metrics.register(new TransportMetrics(plane::statistics));
@@ -261,12 +263,13 @@ final class NodeComponents {
         context.getSystem().settings().config().getDuration("floe.partition.transaction-warning");
     TransactionHealth transactionHealth =
         new TransactionHealth(partitionTransactions, log::metadata, warningAge);
-    transactionHealth.serve(plane.calls());
+    findings.register(transactionHealth);
     metrics.register(transactionHealth);
     metrics.register(new CompactionMetrics(compaction, log::metadata, self));
     Duration stuckAfter =
         context.getSystem().settings().config().getDuration("floe.compaction.stuck-warning");
-    new CompactionFindings(compaction::partitions, log::metadata, stuckAfter).serve(plane.calls());
+    findings.register(new CompactionFindings(compaction::partitions, log::metadata, stuckAfter));
+    findings.register(refusals::findings);
     HealthMetrics health = new HealthMetrics(() -> log.admin().health(Caller.NODE));
     metrics.register(health);
     metrics.refreshInBackground("health", health::refresh);

@@ -10,6 +10,7 @@ import io.floe.actors.transaction.NodeTransactions;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.group.Groups;
+import io.floe.api.health.Findings;
 import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
@@ -59,6 +60,7 @@ final class NodeLog implements LogService, Log {
   private final Admin admin;
   private final PeerRpc peers;
   private final Metrics metrics;
+  private final Findings findings = new Findings();
   private final LimitRefusals refusals;
   private final Function<NodeId, @Nullable HostPort> nativeAddresses;
   private final @Nullable TlsFiles clusterTls;
@@ -110,6 +112,7 @@ final class NodeLog implements LogService, Log {
             status,
             replication,
             peers,
+            findings,
             refusals);
     this.transactions = createTransactions.apply(this);
   }
@@ -203,6 +206,11 @@ final class NodeLog implements LogService, Log {
   @Override
   public Metrics metrics() {
     return metrics;
+  }
+
+  @Override
+  public Findings findings() {
+    return findings;
   }
 
   @Override

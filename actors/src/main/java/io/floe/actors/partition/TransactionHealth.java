@@ -1,20 +1,16 @@
 package io.floe.actors.partition;
 
-import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.ClusterHealth.Finding;
 import io.floe.api.admin.ClusterHealth.Severity;
 import io.floe.api.admin.PartitionName;
-import io.floe.api.admin.tunnel.ReportCodec;
+import io.floe.api.health.FindingSource;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
-import io.floe.api.peer.PeerRpc;
-import io.floe.api.peer.PeerService;
 import io.floe.consensus.replication.core.OpenTransaction;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicRecord;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,7 +22,7 @@ import java.util.function.Supplier;
 /// The findings and metrics about transactions in the partitions that this node leads.
 ///
 /// Thread-safety: any thread.
-public final class TransactionHealth implements MetricSource {
+public final class TransactionHealth implements MetricSource, FindingSource {
   /// Younger transactions are not mentioned, unless the warning limit is lower.
   private static final Duration NOTICE_AGE = Duration.ofSeconds(10);
 
@@ -49,17 +45,8 @@ public final class TransactionHealth implements MetricSource {
     this.warningAge = warningAge;
   }
 
-  /// Answers [PeerService#TRANSACTION_FINDINGS].
-  public void serve(PeerRpc peers) {
-    peers.serve(
-        PeerService.TRANSACTION_FINDINGS,
-        (_, _, reply) ->
-            reply.send(
-                StandardCharsets.UTF_8.encode(
-                    ReportCodec.encodeHealth(new ClusterHealth(findings(), List.of())))));
-  }
-
   /// One finding for each producer that holds readers back, oldest first, and one for each orphan.
+  @Override
   public List<Finding> findings() {
     MetadataState state = metadata.get();
     List<Finding> findings = new ArrayList<>();

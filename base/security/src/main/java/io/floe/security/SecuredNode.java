@@ -7,6 +7,7 @@ import io.floe.api.admin.Admin;
 import io.floe.api.admin.Loggers;
 import io.floe.api.admin.tunnel.RouteService;
 import io.floe.api.group.Groups;
+import io.floe.api.health.Findings;
 import io.floe.api.log.Log;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.Metrics;
@@ -92,7 +93,7 @@ public final class SecuredNode implements LogService, AutoCloseable {
                     .toList(),
             authenticator::awaitsIssuerKeys,
             InstantSource.system());
-    health.serve(node.peers());
+    node.findings().register(health);
     node.metrics().register(audit);
     node.metrics().register(quotas);
     node.metrics()
@@ -177,6 +178,11 @@ public final class SecuredNode implements LogService, AutoCloseable {
   @Override
   public Metrics metrics() {
     return node.metrics();
+  }
+
+  @Override
+  public Findings findings() {
+    return node.findings();
   }
 
   @Override

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.HostPort;
+import io.floe.api.admin.ClusterHealth.Finding;
+import io.floe.api.admin.ClusterHealth.Severity;
+import io.floe.api.metrics.Metric;
 import io.floe.api.peer.PeerService;
 import io.floe.api.tls.TlsFiles;
 import io.floe.http.testing.Eventually;
+import io.floe.http.testing.Scrape;
 import io.floe.http.testing.TestCluster;
 import io.floe.security.settings.ListenerSecurity;
 import io.floe.security.settings.SecuritySettings;
@@ -67,13 +71,30 @@ class SecurityFindingsTest {
           .node(2)
           .peers()
           .serve(
-              PeerService.SECURITY_FINDINGS,
+              PeerService.NODE_FINDINGS,
               (_, _, reply) -> reply.send(StandardCharsets.UTF_8.encode("?")));
       Eventually.holds(
           () ->
               assertThat(health(cluster).toString())
                   .contains("no login) on node 1")
                   .doesNotContain("CERTIFICATE"));
+    }
+  }
+
+  @Test
+  void oneRegistrationAddsAFindingToTheRouteAndTheMetricsOfAnotherNode() {
+    String settings =
+        "floe.replication.peer-timeout = 20 s, floe.metrics.refresh-interval = 100 ms";
+    Finding finding = new Finding(Severity.WARN, "NEW_KIND", List.of(), 0, List.of(), "new", "fix");
+    try (TestCluster cluster = TestCluster.start(2, settings)) {
+      cluster.server(2).api().findings().register(() -> List.of(finding));
+
+      Eventually.holds(
+          () -> {
+            assertThat(health(cluster).findValuesAsText("what")).containsOnlyOnce("new on node 2");
+            assertThat(Scrape.of(cluster.client(1)).sum(Metric.DOCTOR_FINDINGS, "kind", "NEW_KIND"))
+                .isOne();
+          });
     }
   }
 

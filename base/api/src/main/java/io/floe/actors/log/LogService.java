@@ -4,6 +4,7 @@ import io.floe.api.admin.Admin;
 import io.floe.api.admin.Loggers;
 import io.floe.api.admin.tunnel.RouteService;
 import io.floe.api.group.Groups;
+import io.floe.api.health.Findings;
 import io.floe.api.log.Log;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
@@ -33,6 +34,12 @@ public interface LogService {
   PeerRpc peers();
 
   Metrics metrics();
+
+  /// Where components register the findings that only this node knows. The default is for logs in
+  /// memory, which have no peers to report to.
+  default Findings findings() {
+    return new Findings();
+  }
 
   /// The security services of this handle. The node's own handle is [Security#TRUSTED]; listeners
   /// get one that checks their callers.

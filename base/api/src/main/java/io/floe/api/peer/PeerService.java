@@ -20,18 +20,19 @@ public enum PeerService {
   HTTP(6, false),
   /// A group coordinator asks a leader for the offsets and timestamps of partitions.
   LOG_RANGES(7, false),
-  /// A node's unprotected ports and expiring certificates. The request is empty, and the answer is
-  /// a health report in the text of `ReportCodec`.
+  /// Only for nodes of 0.2.0, in the format of [#NODE_FINDINGS]. They respond with their findings
+  /// about security; newer nodes respond with all their findings.
   SECURITY_FINDINGS(8, true),
   /// Requests to transaction coordinators, and their markers.
   TRANSACTIONS(9, false),
-  /// Long and orphaned transactions in the partitions that a node leads, as [#SECURITY_FINDINGS].
+  /// Only nodes of 0.2.0 respond with findings, about transactions. See [#SECURITY_FINDINGS].
   TRANSACTION_FINDINGS(10, true),
   /// Requests for compaction passes, their status, and the copies of rewritten segments.
   COMPACTION(11, false),
-  /// Blocked and stuck compaction in the partitions that a node leads, as [#SECURITY_FINDINGS].
+  /// Only nodes of 0.2.0 respond with findings, about compaction. See [#SECURITY_FINDINGS].
   COMPACTION_FINDINGS(12, true),
-  /// The other findings that only a node itself knows, as [#SECURITY_FINDINGS].
+  /// All findings of a node's `Findings` registry. The request is empty, and the response is a
+  /// health report in the text of `ReportCodec`.
   NODE_FINDINGS(20, true);
 
   private final int code;

@@ -1,20 +1,16 @@
 package io.floe.security.health;
 
 import io.floe.actors.node.HostPort;
-import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.ClusterHealth.Finding;
 import io.floe.api.admin.ClusterHealth.Severity;
-import io.floe.api.admin.tunnel.ReportCodec;
+import io.floe.api.health.FindingSource;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
-import io.floe.api.peer.PeerRpc;
-import io.floe.api.peer.PeerService;
 import io.floe.model.metrics.DurationHistogram;
 import io.floe.security.settings.ListenerSecurity;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -37,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /// doctor`, and a cluster without security must stay healthy when it is upgraded.
 ///
 /// Thread-safety: any thread.
-public final class SecurityHealth {
+public final class SecurityHealth implements FindingSource {
   private static final Logger LOG = LoggerFactory.getLogger(SecurityHealth.class);
 
   private final Duration expiryWarning;
@@ -116,6 +112,7 @@ public final class SecurityHealth {
   }
 
   /// The findings, without a node. Equal conditions on several nodes give equal findings.
+  @Override
   public List<Finding> findings() {
     List<Finding> findings = new ArrayList<>();
     Instant now = clock.instant();
@@ -190,15 +187,5 @@ public final class SecurityHealth {
 
   private static Finding finding(Severity severity, String kind, String what, String advice) {
     return new Finding(severity, kind, List.of(), 0, List.of(), what, advice);
-  }
-
-  /// Answers [PeerService#SECURITY_FINDINGS].
-  public void serve(PeerRpc peers) {
-    peers.serve(
-        PeerService.SECURITY_FINDINGS,
-        (_, _, reply) ->
-            reply.send(
-                StandardCharsets.UTF_8.encode(
-                    ReportCodec.encodeHealth(new ClusterHealth(findings(), List.of())))));
   }
 }

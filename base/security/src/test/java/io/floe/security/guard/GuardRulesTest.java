@@ -538,6 +538,7 @@ class GuardRulesTest {
             "transactions",
             "peers",
             "metrics",
+            "findings",
             "security",
             // The Kafka listener authorizes logger requests, like other requests for broker
             // configs.
