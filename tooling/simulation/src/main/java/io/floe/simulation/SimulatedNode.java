@@ -3,7 +3,6 @@ package io.floe.simulation;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
-import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.AppendRefusal;
 import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.WriterCore;
@@ -13,10 +12,8 @@ import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.consensus.replication.core.WriterState;
 import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
 import io.floe.consensus.replication.core.lifecycle.RollCoordinator;
-import io.floe.consensus.replication.core.lifecycle.RollEffects;
 import io.floe.consensus.replication.core.lifecycle.RollLimits;
 import io.floe.consensus.replication.core.lifecycle.RollPolicy;
-import io.floe.consensus.replication.core.lifecycle.WriterHost;
 import io.floe.consensus.replication.core.lifecycle.WriterRules;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -27,7 +24,6 @@ import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
-import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.simulation.SimulatedDisk.SegmentFile;
@@ -49,21 +45,22 @@ final class SimulatedNode implements SimulatedDisk.Listener {
   private static final StoreIncarnation STORE = new StoreIncarnation(7);
 
   /// Small, so that every bound is reached.
-  private static final WriterSettings SETTINGS = new WriterSettings(8, 2_000, 4, 1_000);
+  static final WriterSettings SETTINGS = new WriterSettings(8, 2_000, 4, 1_000);
 
   /// Rolls are drawn here, so no limit applies.
   private static final PartitionSettings UNLIMITED =
       new PartitionSettings(Integer.MAX_VALUE, Duration.ofDays(1).toMillis());
 
-  private final World<Fault> world;
+  final World<Fault> world;
   private final PartitionId partition;
-  private final SimulatedMetadata metadata;
-  private final SimulatedDisk disk;
-  private final History history;
-  private final @Nullable PlantedBug bug;
-  private final Effects effects = new Effects();
-  private final TreeMap<Long, Request> requests = new TreeMap<>();
-  private final List<Long> handedOver = new ArrayList<>();
+  final SimulatedMetadata metadata;
+  final SimulatedDisk disk;
+  final History history;
+  final @Nullable PlantedBug bug;
+
+  private final NodeWriterEffects effects;
+  final TreeMap<Long, Request> requests = new TreeMap<>();
+  final List<Long> handedOver = new ArrayList<>();
   private long nextToken = 1;
 
   /// Counts starts and crashes: what was begun in another life is none of this one's.
@@ -73,9 +70,9 @@ final class SimulatedNode implements SimulatedDisk.Listener {
   private boolean isUp;
   private @Nullable WriterCore writer;
   private @Nullable RollCoordinator rolls;
-  private WriterEffects.@Nullable HaltReason halted;
+  WriterEffects.@Nullable HaltReason halted;
   private @Nullable SegmentId lastOpened;
-  private long highWatermark;
+  long highWatermark;
 
   /// What a producer asks for.
   ///
@@ -104,6 +101,7 @@ final class SimulatedNode implements SimulatedDisk.Listener {
     this.disk = disk;
     this.history = history;
     this.bug = bug;
+    effects = new NodeWriterEffects(this);
     disk.listen(this);
   }
 
@@ -111,25 +109,25 @@ final class SimulatedNode implements SimulatedDisk.Listener {
     return new NodeRecord(ID, STORE, new ProcessIncarnation(process), "node", 9092, null);
   }
 
-  private NodeRecord self() {
+  NodeRecord self() {
     return record(process);
   }
 
-  private SegmentRecord last() {
+  SegmentRecord last() {
     PartitionRecord record = Objects.requireNonNull(metadata.state().partition(partition));
     return record.last();
   }
 
-  private WriterCore writer() {
+  WriterCore writer() {
     return Objects.requireNonNull(writer);
   }
 
-  private RollCoordinator rolls() {
+  RollCoordinator rolls() {
     return Objects.requireNonNull(rolls);
   }
 
-  private void run(WriterCore core) {
-    Roll shell = new Roll(core);
+  void run(WriterCore core) {
+    NodeRolls shell = new NodeRolls(this, core);
     RollPolicy policy = new RollPolicy(UNLIMITED, RollLimits.DEFAULT, WriterRules.SAFE);
     writer = core;
     rolls = new RollCoordinator(partition, core, policy, WriterRules.SAFE, shell, shell);
@@ -184,7 +182,7 @@ final class SimulatedNode implements SimulatedDisk.Listener {
   }
 
   /// Runs later, unless the node has crashed meanwhile.
-  private Runnable inThisLife(Runnable action) {
+  Runnable inThisLife(Runnable action) {
     long begun = life;
     return () -> {
       if (begun == life) {
@@ -193,7 +191,7 @@ final class SimulatedNode implements SimulatedDisk.Listener {
     };
   }
 
-  private void submit(MetadataCommand command, Consumer<@Nullable Decision> onOutcome) {
+  void submit(MetadataCommand command, Consumer<@Nullable Decision> onOutcome) {
     long begun = life;
     metadata.submit(
         command,
@@ -267,12 +265,11 @@ final class SimulatedNode implements SimulatedDisk.Listener {
         1);
   }
 
-  private static SegmentRecord withBase(SegmentRecord segment, long baseOffset) {
+  static SegmentRecord withBase(SegmentRecord segment, long baseOffset) {
     return changed(segment, segment.id(), segment.epoch(), baseOffset);
   }
 
-  private static SegmentRecord changed(
-      SegmentRecord segment, SegmentId id, int epoch, long baseOffset) {
+  static SegmentRecord changed(SegmentRecord segment, SegmentId id, int epoch, long baseOffset) {
     return new SegmentRecord(
         id,
         epoch,
@@ -316,7 +313,7 @@ final class SimulatedNode implements SimulatedDisk.Listener {
     return disk.tableAt(before.id(), segment.baseOffset());
   }
 
-  private void begin(WriterCore newWriter, byte[] table) {
+  void begin(WriterCore newWriter, byte[] table) {
     SegmentRecord segment = newWriter.segment();
     world.tell(() -> "node: opens " + segment);
     history.tableLoaded(table, segment.baseOffset(), metadata.state(), disk);
@@ -328,7 +325,7 @@ final class SimulatedNode implements SimulatedDisk.Listener {
     publish(goesBack ? segment.baseOffset() - 1 : segment.baseOffset());
   }
 
-  private void publish(long newHighWatermark) {
+  void publish(long newHighWatermark) {
     highWatermark = newHighWatermark;
     SegmentFile file = Objects.requireNonNull(disk.file(writer().segment().id()));
     history.published(newHighWatermark, file.durableEnd());
@@ -428,7 +425,7 @@ final class SimulatedNode implements SimulatedDisk.Listener {
     world.soon(5 * World.MILLISECOND, inThisLife(this::crash));
   }
 
-  private void step(WriterEvent event) {
+  void step(WriterEvent event) {
     world.tell(() -> "writer: " + event);
     writer().step(event, effects);
     if (halted == WriterEffects.HaltReason.FENCED) {
@@ -449,141 +446,11 @@ final class SimulatedNode implements SimulatedDisk.Listener {
     }
   }
 
-  /// Connects the [RollCoordinator] of one writer to this node.
-  private final class Roll implements WriterHost, RollEffects {
-    private final WriterCore proposer;
-
-    Roll(WriterCore proposer) {
-      this.proposer = proposer;
-    }
-
-    @Override
-    public LivenessView livenessView() {
-      return LivenessView.of(metadata.state(), List.of(ID));
-    }
-
-    @Override
-    public boolean isMetadataAnswering() {
-      return true;
-    }
-
-    @Override
-    public SegmentRecord lastSegment() {
-      return last();
-    }
-
-    @Override
-    public long sizeBytes() {
-      return 0;
-    }
-
-    @Override
-    public long digest() {
-      return 0;
-    }
-
-    @Override
-    public boolean isFenced() {
-      return false;
-    }
-
-    @Override
-    public boolean isSyncedLater() {
-      return false;
-    }
-
-    @Override
-    public void step(WriterEvent event) {
-      if (event instanceof WriterEvent.RollRefused) {
-        world.count(Fault.ROLL_REFUSED);
-      }
-      SimulatedNode.this.step(event);
-    }
-
-    @Override
-    public void propose(MetadataCommand.SealAndOpen command) {
-      SegmentRecord segment = proposer.segment();
-      history.proposed(segment.id());
-      submit(command, this::answered);
-      if (bug == PlantedBug.WRITES_BEFORE_THE_ROLL_COMMITS) {
-        SegmentId nextId = new SegmentId(metadata.state().nextSegmentId());
-        SegmentRecord guess = changed(segment, nextId, segment.epoch(), proposer.endOffset());
-        world.after(
-            1,
-            inThisLife(
-                () -> {
-                  if (isProposed(proposer)) {
-                    step(new WriterEvent.NextOpened(nextId));
-                    sealed(guess);
-                  }
-                }));
-      }
-    }
-
-    private void answered(@Nullable Decision decision) {
-      if (!isProposed(proposer)) {
-        return;
-      }
-      switch (decision) {
-        case null -> timedOut();
-        case Decision.Accepted accepted -> rolls().proposalAnswered(accepted.events(), null);
-        case Decision.Refused refused -> rolls().proposalAnswered(List.of(), refused.refusal());
-      }
-    }
-
-    private void timedOut() {
-      world.count(Fault.ROLL_OUTCOME_UNKNOWN);
-      if (bug == PlantedBug.APPEND_AFTER_PROPOSED_ROLL) {
-        SegmentRecord resumed = withBase(proposer.segment(), proposer.endOffset());
-        ProducerState producers = ProducerState.decode(proposer.encodeProducers());
-        run(new WriterCore(resumed, producers, SETTINGS, SimulatedNode.this::trace));
-      } else {
-        rolls().proposalAnswered(List.of(), null);
-      }
-    }
-
-    @Override
-    public void sealed(SegmentRecord next) {
-      if (proposer.segment().baseOffset() < proposer.endOffset()) {
-        disk.seal(proposer.segment().id(), proposer.endOffset());
-      }
-      begin(proposer.successor(next), proposer.encodeProducers());
-      giveHandedOver();
-    }
-
-    // One replica that syncs every append has no timers, followers or other writers.
-
-    @Override
-    public void startAgeTimer(long delayNanos) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void syncSegment() {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void announceNextWriter(@Nullable NodeId next) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void deprioritize(ReplicaId replica, boolean isExcluded) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void resigning(List<ReplicaId> idle) {
-      throw new UnsupportedOperationException();
-    }
-  }
-
-  private boolean isProposed(WriterCore proposer) {
+  boolean isProposed(WriterCore proposer) {
     return proposer.equals(writer) && proposer.state() == WriterState.PROPOSED;
   }
 
-  private void giveHandedOver() {
+  void giveHandedOver() {
     List<Long> tokens = List.copyOf(handedOver);
     handedOver.clear();
     for (long token : tokens) {
@@ -591,11 +458,11 @@ final class SimulatedNode implements SimulatedDisk.Listener {
     }
   }
 
-  private Request request(long token) {
+  Request request(long token) {
     return Objects.requireNonNull(requests.get(token));
   }
 
-  private void ack(Request request, long answered) {
+  void ack(Request request, long answered) {
     long baseOffset =
         answered == WriterEffects.FORGOTTEN_OFFSET ? placeOf(request.content()) : answered;
     long endOffset = baseOffset + request.batch().recordCount();
@@ -629,96 +496,8 @@ final class SimulatedNode implements SimulatedDisk.Listener {
     return null;
   }
 
-  private void trace(
-      SegmentId segment, Object action, WriterState from, WriterState to, String reason) {
+  void trace(SegmentId segment, Object action, WriterState from, WriterState to, String reason) {
     world.tell(
         () -> "writer of " + segment + ": " + from + " → " + to + " by " + action + ", " + reason);
-  }
-
-  /// Carries out what the writer wants.
-  private final class Effects implements WriterEffects {
-    @Override
-    public void write(long token, long baseOffset, int epoch) {
-      Request request = request(token);
-      SegmentRecord segment = writer().segment();
-      BatchInfo info =
-          bug == PlantedBug.DEDUPE_WINDOW_LOST && request.isRetry()
-              ? new BatchInfo(
-                  request.batch().sizeBytes(),
-                  request.batch().recordCount(),
-                  0,
-                  BatchHeader.NO_PRODUCER_ID,
-                  (short) -1,
-                  -1)
-              : request.batch();
-      StoredBatch batch = new StoredBatch(request.content(), info, baseOffset, epoch);
-      history.assigned(segment.id(), metadata.state(), self().writer(), batch);
-      SegmentFile file = Objects.requireNonNull(disk.file(segment.id()));
-      disk.append(segment.id(), file, batch);
-    }
-
-    @Override
-    public void advanceHighWatermark(long newHighWatermark) {
-      publish(newHighWatermark);
-    }
-
-    @Override
-    public void acked(long token, long baseOffset, boolean isDuplicate) {
-      if (isDuplicate) {
-        world.count(Fault.DUPLICATE_ANSWERED);
-      }
-      boolean isWrong = bug == PlantedBug.WRONG_OFFSET_FOR_DUPLICATE && isDuplicate;
-      ack(Objects.requireNonNull(requests.remove(token)), isWrong ? highWatermark - 1 : baseOffset);
-    }
-
-    @Override
-    public void refused(long token, AppendRefusal reason) {
-      switch (reason) {
-        case OVERLOADED -> world.count(Fault.APPEND_OVERLOADED);
-        case OUT_OF_ORDER_SEQUENCE -> world.count(Fault.APPEND_OUT_OF_ORDER);
-        case PRODUCER_FENCED -> world.count(Fault.PRODUCER_FENCED);
-        case UNKNOWN_PRODUCER, NOT_WRITER, UNKNOWN_PARTITION, NO_SPACE, STORE_FAILED -> {}
-      }
-      answer(token, new Answer.Refused(reason));
-    }
-
-    @Override
-    public void unknown(long token) {
-      world.count(Fault.APPEND_UNKNOWN);
-      answer(token, new Answer.Unknown());
-    }
-
-    private void answer(long token, Answer answer) {
-      world.tell(() -> "writer: " + token + " " + answer);
-      Objects.requireNonNull(requests.remove(token)).onAnswer().accept(answer);
-    }
-
-    @Override
-    public void proposeSealAndOpen(long endOffset) {
-      rolls().readyToPropose();
-    }
-
-    @Override
-    public void readRollOutcome() {
-      WriterCore proposer = writer();
-      world.soon(
-          5 * World.MILLISECOND,
-          inThisLife(
-              () -> {
-                if (isProposed(proposer)) {
-                  rolls().checkOutcome();
-                }
-              }));
-    }
-
-    @Override
-    public void handOver(long token) {
-      handedOver.add(token);
-    }
-
-    @Override
-    public void halt(HaltReason reason) {
-      halted = reason;
-    }
   }
 }

@@ -282,7 +282,7 @@ final class ClusterCompaction {
     if (strikes(
         10_000)) { // The leader hears neither its peers nor the metadata, so its pass goes on.
       SimulatedHost node = leader(anyPartition());
-      node.keepUninformed(ABSENCE_NANOS / 2);
+      node.metadataClient.keepUninformed(ABSENCE_NANOS / 2);
       network.isolate(node.nodeId().value(), ABSENCE_NANOS / 2);
     }
   }

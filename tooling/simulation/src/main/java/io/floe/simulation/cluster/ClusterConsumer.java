@@ -54,7 +54,8 @@ final class ClusterConsumer {
 
   private void ask(SimulatedHost node, long offset) {
     long exposed = history.exposedEnd(partition);
-    node.inThisLife(() -> node.read(partition, offset, answer -> hear(offset, exposed, answer)))
+    node.inThisLife(
+            () -> node.reads.read(partition, offset, answer -> hear(offset, exposed, answer)))
         .run();
   }
 
@@ -62,7 +63,7 @@ final class ClusterConsumer {
     switch (answer) {
       case ReadAnswer.Batches read -> {
         for (StoredBatch batch : read.batches()) {
-          history.read(read.segment(), batch, false);
+          history.clients.read(read.segment(), batch, false);
           if (batch.baseOffset() <= position) {
             position = Math.max(position, batch.endOffset());
           }
@@ -70,13 +71,13 @@ final class ClusterConsumer {
       }
       case ReadAnswer.OutOfRange outside -> {
         world.count(ClusterFault.OUT_OF_RANGE_ANSWERED);
-        history.outOfRange(partition, offset, exposedWhenAsked);
+        history.clients.outOfRange(partition, offset, exposedWhenAsked);
         if (offset == position && outside.logStart() > position) {
           position = outside.logStart();
         }
       }
       case ReadAnswer.Gap gap -> {
-        history.crossed(partition, offset, gap.toOffset());
+        history.clients.crossed(partition, offset, gap.toOffset());
         if (offset == position) {
           position = gap.toOffset();
         }

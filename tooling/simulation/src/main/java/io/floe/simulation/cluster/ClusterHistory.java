@@ -1,24 +1,17 @@
 package io.floe.simulation.cluster;
 
 import io.floe.consensus.BrokenInvariant;
-import io.floe.consensus.metadata.core.MetadataEvent;
-import io.floe.consensus.metadata.core.MetadataEvent.SealedAndOpened;
 import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
-import io.floe.model.batch.ChainDigest;
-import io.floe.model.metadata.FeatureLevel;
-import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.MetadataState;
-import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
-import io.floe.model.metadata.TopicRecord;
 import io.floe.model.metadata.WriterId;
 import io.floe.simulation.World;
 import java.util.ArrayList;
@@ -26,14 +19,11 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The checkers of a cluster: all that was promised to anyone, and whether it is still true.
@@ -41,107 +31,21 @@ import org.jspecify.annotations.Nullable;
 /// It looks at what happened outside of the cores (bytes, answers, reads, metadata, disks) and
 /// shares nothing with their own checks.
 final class ClusterHistory {
-  private final World<ClusterFault> world;
+  final World<ClusterFault> world;
   final SegmentTraceWriter trace;
-  private final Map<SegmentId, Segment> segments = new TreeMap<>();
-  private final Map<PartitionId, Partition> partitions = new TreeMap<>();
-  private MetadataState newest = MetadataState.EMPTY;
+  final ClientChecks clients;
+  final MetadataChecks entries;
+
+  final Map<SegmentId, SegmentHistory> segments = new TreeMap<>();
+  private final Map<PartitionId, PartitionHistory> partitions = new TreeMap<>();
+  MetadataState newest = MetadataState.EMPTY;
   private final Map<ClusterOutcome, Long> outcomes = new EnumMap<>(ClusterOutcome.class);
-  private ObjLongConsumer<SegmentDescription> onSeal = (_, _) -> {};
-  private int acks;
-  private int reads;
-
-  /// What is known of a segment, whoever holds it.
-  private static final class Segment {
-    private final SegmentDescription description;
-
-    /// The writer's batches, by base offset: the truth.
-    private final TreeMap<Long, StoredBatch> assigned = new TreeMap<>();
-
-    /// The largest end that a store had synced at any time.
-    private final Map<String, Long> syncedEnds = new TreeMap<>();
-
-    /// The largest end that a store acked, or counted for itself.
-    private final Map<String, Long> ackedEnds = new TreeMap<>();
-
-    /// The largest end that a fenced store reported.
-    private final Map<String, Long> reportedEnds = new TreeMap<>();
-
-    private final Map<String, Long> reportedAttempts = new TreeMap<>();
-
-    private @Nullable WriterId writer;
-    private boolean isProposed;
-
-    /// Whether a rewrite made it, and whether that was committed.
-    private boolean isOutput;
-
-    private boolean isSwappedIn;
-
-    /// Copies that a roll left behind.
-    private List<ReplicaId> leftOut = List.of();
-
-    /// Whether a copy was found damaged while it was open.
-    private boolean wasDamaged;
-
-    /// Replicas that told a sealer that they can read all that they hold.
-    private final Set<ReplicaId> reportedIntact = new HashSet<>();
-
-    /// Replicas with damage that only a repair after the seal can remove.
-    private final Set<ReplicaId> unwritable = new HashSet<>();
-
-    private long ackedEnd;
-    private long exposedEnd;
-    private SegmentState.@Nullable Sealed sealed;
-
-    private Segment(SegmentDescription description) {
-      this.description = description;
-      ackedEnd = description.baseOffset();
-      exposedEnd = description.baseOffset();
-    }
-
-    private long committed() {
-      List<Long> ends = new ArrayList<>();
-      for (ReplicaId replica : description.replicas()) {
-        ends.add(syncedEnds.getOrDefault(name(replica), description.baseOffset()));
-      }
-      ends.sort(null);
-      return ends.get(ends.size() - description.ackQuorum());
-    }
-  }
-
-  /// What was promised of a partition.
-  private static final class Partition {
-    private final TreeMap<Long, Long> ackedOffsets = new TreeMap<>();
-    private final TreeMap<Long, Long> readContents = new TreeMap<>();
-
-    /// Segments that were trimmed or replaced.
-    private final List<SegmentRecord> removed = new ArrayList<>();
-
-    /// Batches of which a writer could not tell whether they are in the log, and its segment.
-    private final Map<Long, SegmentId> unknown = new TreeMap<>();
-
-    /// The log, as far as it was checked.
-    private LogCheck log = new LogCheck(0);
-
-    /// Where the log continues after a recovery, or 0. [RecoveryCheck] judges what lies below.
-    private long startOffset;
-
-    private byte[] tableAtStart = new ProducerState().encode();
-
-    private long exposedEnd;
-  }
 
   ClusterHistory(World<ClusterFault> world, SegmentTraceWriter trace) {
     this.world = world;
     this.trace = trace;
-  }
-
-  int acks() {
-    return acks;
-  }
-
-  int reads() {
-    return reads;
+    clients = new ClientChecks(this);
+    entries = new MetadataChecks(this);
   }
 
   Map<ClusterOutcome, Long> outcomes() {
@@ -152,7 +56,7 @@ final class ClusterHistory {
     outcomes.merge(outcome, 1L, Long::sum);
   }
 
-  private static String name(ReplicaId replica) {
+  static String name(ReplicaId replica) {
     return replica.node() + "/" + replica.incarnation();
   }
 
@@ -160,17 +64,12 @@ final class ClusterHistory {
     return name(new ReplicaId(new NodeId(node), store));
   }
 
-  private Segment of(SegmentDescription description) {
-    return segments.computeIfAbsent(description.id(), _ -> new Segment(description));
+  SegmentHistory of(SegmentDescription description) {
+    return segments.computeIfAbsent(description.id(), _ -> new SegmentHistory(description));
   }
 
-  private Partition of(PartitionId id) {
-    return partitions.computeIfAbsent(id, _ -> new Partition());
-  }
-
-  /// The listener hears each segment that is sealed without force, and its end offset.
-  void onSeal(ObjLongConsumer<SegmentDescription> listener) {
-    onSeal = listener;
+  PartitionHistory of(PartitionId id) {
+    return partitions.computeIfAbsent(id, _ -> new PartitionHistory());
   }
 
   /// The batches that a segment's writer has assigned, by base offset.
@@ -205,7 +104,7 @@ final class ClusterHistory {
     partitions.clear();
     tables.forEach(
         (id, table) -> {
-          Partition partition = of(id);
+          PartitionHistory partition = of(id);
           partition.startOffset = Objects.requireNonNull(state.partition(id)).last().baseOffset();
           partition.tableAtStart = table;
           partition.log = new LogCheck(partition.startOffset);
@@ -222,7 +121,7 @@ final class ClusterHistory {
   /// A writer gave a batch its place.
   void assigned(SegmentDescription segment, WriterId process, StoredBatch batch) {
     trace.assigned(process.node(), segment.id(), batch);
-    Segment of = of(segment);
+    SegmentHistory of = of(segment);
     check(
         segment.writer().equals(process)
             && segment.epoch() == batch.epoch()
@@ -252,13 +151,13 @@ final class ClusterHistory {
 
   /// The owner of a rewrite has made its output. [CompactionHistory] judges that at the commit.
   void rewrote(SegmentDescription output, List<StoredBatch> batches) {
-    Segment of = of(output);
+    SegmentHistory of = of(output);
     of.isOutput = true;
     batches.forEach(batch -> of.assigned.put(batch.baseOffset(), batch));
   }
 
   boolean isOutput(SegmentId id) {
-    Segment of = segments.get(id);
+    SegmentHistory of = segments.get(id);
     return of != null && of.isOutput;
   }
 
@@ -307,7 +206,7 @@ final class ClusterHistory {
 
   /// What a store synced of a segment at any time.
   long everSynced(SegmentRecord segment, ReplicaId replica) {
-    Segment of = segments.get(segment.id());
+    SegmentHistory of = segments.get(segment.id());
     return of == null
         ? segment.baseOffset()
         : of.syncedEnds.getOrDefault(name(replica), segment.baseOffset());
@@ -325,7 +224,7 @@ final class ClusterHistory {
 
   /// A follower acks a normal append, or a writer counts its own replica towards the ack quorum.
   void replicaAcked(SegmentDescription segment, ReplicaId replica, long endOffset) {
-    Segment of = of(segment);
+    SegmentHistory of = of(segment);
     Long reported = of.reportedEnds.get(name(replica));
     check(
         reported == null || endOffset <= reported,
@@ -359,7 +258,7 @@ final class ClusterHistory {
         segment.id(),
         attempt,
         fenceOnDisk);
-    Segment of = of(segment);
+    SegmentHistory of = of(segment);
     String name = name(replica);
     of.reportedAttempts.merge(name, attempt, Math::max);
     of.reportedEnds.merge(name, endOffset, Math::max);
@@ -391,13 +290,13 @@ final class ClusterHistory {
   }
 
   boolean wasReportedIntact(SegmentRecord segment, ReplicaId replica) {
-    Segment of = segments.get(segment.id());
+    SegmentHistory of = segments.get(segment.id());
     return of != null && of.reportedIntact.contains(replica);
   }
 
   /// A copy was cut without a mark though nothing was sealed.
   void cut(SegmentDescription segment, ReplicaId replica, long endOffset) {
-    Segment of = of(segment);
+    SegmentHistory of = of(segment);
     long told =
         Math.max(
             of.reportedEnds.getOrDefault(name(replica), segment.baseOffset()),
@@ -428,193 +327,14 @@ final class ClusterHistory {
 
   // ---- answers
 
-  /// A producer is told that nobody knows whether its content is in the log.
-  void unknown(SegmentDescription segment, long content) {
-    of(segment.partition()).unknown.put(content, segment.id());
-  }
-
-  /// A producer is told that its content is at this offset.
-  void acked(SegmentDescription segment, long content, long baseOffset, int records) {
-    acks++;
-    long startOffset = of(segment.partition()).startOffset;
-    if (startOffset > 0 && baseOffset < startOffset) {
-      return; // A duplicate of a batch from before the recovery.
-    }
-    Segment owner = ownerOf(segment.partition(), baseOffset, segment);
-    StoredBatch stored = owner.assigned.get(baseOffset);
-    long end = baseOffset + records;
-    check(
-        stored != null && stored.content() == content,
-        "I16 AckTruth",
-        "content %s is acked at %s, where the log has %s",
-        content,
-        baseOffset,
-        stored);
-    SegmentState.Sealed sealed = owner.sealed;
-    check(
-        sealed == null || end <= sealed.endOffset(),
-        "I5 NoAckPastSeal",
-        "content %s is acked to %s in segment %s that was sealed at %s",
-        content,
-        end,
-        owner.description.id(),
-        sealed);
-    check(
-        sealed != null || end <= owner.committed(),
-        "I3 AckedOnQuorum",
-        "content %s is acked to %s, synced on the quorum is %s of %s",
-        content,
-        end,
-        owner.committed(),
-        owner.syncedEnds);
-    Partition partition = of(segment.partition());
-    Long before = partition.ackedOffsets.get(content);
-    check(
-        before == null || before == baseOffset,
-        "I11 NoDuplicate",
-        "content %s is acked at %s and at %s",
-        content,
-        before,
-        baseOffset);
-    partition.ackedOffsets.put(content, baseOffset);
-    SegmentId unknownIn = partition.unknown.remove(content);
-    if (unknownIn != null && !unknownIn.equals(segment.id())) {
-      outcome(ClusterOutcome.UNKNOWN_BATCH_ACKED_LATER);
-    }
-    owner.ackedEnd = Math.max(owner.ackedEnd, end);
-    partition.exposedEnd = Math.max(partition.exposedEnd, end);
-  }
-
-  /// Where the log of a partition has a content; -1 when it has not.
-  long placeOf(SegmentDescription newest, long content) {
-    // A copy, because ownerOf adds the newest segment if it has no history yet.
-    for (Segment segment : List.copyOf(segments.values())) {
-      if (segment.description.partition().equals(newest.partition())) {
-        for (StoredBatch batch : segment.assigned.values()) {
-          // What was assigned past a seal is in no log.
-          if (batch.content() == content
-              && ownerOf(newest.partition(), batch.baseOffset(), newest) == segment) {
-            return batch.baseOffset();
-          }
-        }
-      }
-    }
-    return -1;
-  }
-
-  /// The segment of a partition in which an offset lies: a duplicate may be of an older one.
-  private Segment ownerOf(PartitionId partition, long offset, SegmentDescription newest) {
-    Segment owner = of(newest);
-    if (offset >= newest.baseOffset()) {
-      return owner;
-    }
-    for (Segment segment : segments.values()) {
-      SegmentState.Sealed sealed = segment.sealed;
-      if (segment.description.partition().equals(partition)
-          && sealed != null
-          && offset >= segment.description.baseOffset()
-          && offset < sealed.endOffset()) {
-        owner = segment;
-      }
-    }
-    return owner;
-  }
-
-  void read(SegmentDescription segment, StoredBatch batch, boolean isBad) {
-    reads++;
-    if (batch.baseOffset() < of(segment.partition()).startOffset) {
-      return;
-    }
-    Segment of = of(segment);
-    if (of.isOutput) {
-      check(
-          of.isSwappedIn && batch.equals(of.assigned.get(batch.baseOffset())),
-          "I9 ReadStable",
-          "%s is not of the committed output %s",
-          batch,
-          segment.id());
-      return;
-    }
-    SegmentState.Sealed sealed = of.sealed;
-    long limit = sealed == null ? of.committed() : sealed.endOffset();
-    check(
-        batch.endOffset() <= limit,
-        "I10 ReadBelowHW",
-        "read to %s of segment %s, committed is %s",
-        batch.endOffset(),
-        segment.id(),
-        limit);
-    check(!isBad, "I9 ReadStable", "batch at %s is torn", batch.baseOffset());
-    Partition partition = of(segment.partition());
-    partition.log.checkThere("I9 ReadStable", batch.baseOffset(), batch.content());
-    Long before = partition.readContents.put(batch.baseOffset(), batch.content());
-    check(
-        before == null || before == batch.content(),
-        "I9 ReadStable",
-        "offset %s was read as %s and as %s",
-        batch.baseOffset(),
-        before,
-        batch.content());
-    of.exposedEnd = Math.max(of.exposedEnd, batch.endOffset());
-    partition.exposedEnd = Math.max(partition.exposedEnd, batch.endOffset());
-  }
-
-  /// A consumer is told that nothing will ever be at an offset as the log is now.
-  void outOfRange(PartitionId partition, long offset, long exposedWhenAsked) {
-    check(
-        offset > exposedWhenAsked || offset < logStart(partition),
-        "I20 ValidOffset",
-        "offset %s is out of range, exposed was %s",
-        offset,
-        exposedWhenAsked);
-  }
-
-  private long logStart(PartitionId id) {
-    PartitionRecord record = newest.partition(id);
-    return record == null ? 0 : record.logStartOffset();
-  }
-
   /// Every segment that a writer appended to, also those that have left the chain.
-  private List<SegmentRecord> everything(PartitionId id, PartitionRecord record) {
+  List<SegmentRecord> everything(PartitionId id, PartitionRecord record) {
     List<SegmentRecord> all = new ArrayList<>(of(id).removed);
     all.addAll(record.chain());
     long startOffset = of(id).startOffset;
     all.removeIf(segment -> segment.isRewritten() || segment.baseOffset() < startOffset);
     all.sort(Comparator.comparing(SegmentRecord::id));
     return all;
-  }
-
-  /// Records went from the front of a log: committed ones, and with whole segments only.
-  private void trimmed(MetadataEvent.Trimmed item, MetadataState before) {
-    PartitionRecord partition = Objects.requireNonNull(before.partition(item.partition()));
-    SegmentRecord last = partition.last();
-    check(
-        item.logStartOffset() >= partition.logStartOffset()
-            && item.logStartOffset()
-                <= Math.max(
-                    last.baseOffset(),
-                    of(SegmentDescription.of(item.partition(), last)).committed()),
-        "log start is committed",
-        "%s of %s",
-        item,
-        partition);
-    world.count(ClusterFault.TRIMMED);
-    if (item.producersAtStart() != null) {
-      world.count(ClusterFault.TRIMMED_TO_AN_EMPTY_SEGMENT);
-    }
-    for (SegmentRecord segment : partition.chain()) {
-      if (segment.id().equals(item.first())) {
-        break;
-      }
-      check(
-          segment.state() instanceof SegmentState.Sealed sealed
-              && sealed.endOffset() <= item.logStartOffset(),
-          "what is kept stays",
-          "%s went by %s",
-          segment,
-          item);
-      of(item.partition()).removed.add(segment);
-    }
   }
 
   /// The producer table that a writer begins with, or a follower holds, must be that of the whole
@@ -633,7 +353,7 @@ final class ClusterHistory {
     }
     for (SegmentRecord each : everything(id, record)) {
       if (each.state() instanceof SegmentState.Sealed sealed && sealed.endOffset() <= offset) {
-        Segment of = segments.get(each.id());
+        SegmentHistory of = segments.get(each.id());
         expected.passOver(each.baseOffset());
         if (of != null) {
           for (StoredBatch batch : of.assigned.values()) {
@@ -653,260 +373,13 @@ final class ClusterHistory {
         offset);
   }
 
-  // ---- metadata
-
-  /// A seal was committed.
-  ///
-  /// @param attempt that its proposer fenced the copies with, 0 for a planned roll
-  void committed(SealedAndOpened item, MetadataState before, long attempt) {
-    trace.sealed(item, attempt);
-    PartitionRecord partition = Objects.requireNonNull(before.partition(item.partition()));
-    long current =
-        partition.last().state() instanceof SegmentState.Sealing sealing ? sealing.attempt() : 0;
-    check(
-        attempt == current,
-        "I6 SealOnce",
-        "segment %s is sealed by attempt %s, it is at %s",
-        item.segment(),
-        attempt,
-        current);
-  }
-
-  void metadataChanged(
-      MetadataEvent event, MetadataState before, MetadataState after, List<SimulatedHost> nodes) {
-    newest = after;
-    trace.metadataChanged(event, after);
-    if (event instanceof MetadataEvent.SegmentsSealedAndOpened seals) {
-      for (SealedAndOpened item : seals.applied()) {
-        sealed(item, before, nodes);
-        checkLog(item.partition(), Objects.requireNonNull(after.partition(item.partition())));
-      }
-    }
-    if (event instanceof MetadataEvent.SegmentForceSealed forced) {
-      forced(forced, before);
-      PartitionId partition = forced.change().partition();
-      checkLog(partition, Objects.requireNonNull(after.partition(partition)));
-    }
-    if (event instanceof MetadataEvent.ReplicaReplaced replaced) {
-      replaced(replaced, nodes);
-    }
-    if (event instanceof MetadataEvent.NodeRegistered registered) {
-      registered(registered.node(), before.node(registered.node().id()));
-    }
-    if (event instanceof MetadataEvent.RewriteCommitted rewrite) {
-      of(SegmentDescription.of(rewrite.partition(), rewrite.output())).isSwappedIn = true;
-      Objects.requireNonNull(before.partition(rewrite.partition())).chain().stream()
-          .filter(segment -> rewrite.inputs().contains(segment.id()))
-          .forEach(of(rewrite.partition()).removed::add);
-    }
-    if (event instanceof MetadataEvent.PartitionsTrimmed trims) {
-      trims.applied().forEach(item -> trimmed(item, before));
-    }
-    for (TopicRecord topic : after.topics()) {
-      for (PartitionRecord partition : topic.partitions()) {
-        chain(new PartitionId(topic.id(), partition.index()), partition);
-      }
-    }
-  }
-
-  /// The stores of a node are numbered in order here.
-  private static void registered(NodeRecord node, @Nullable NodeRecord before) {
-    check(
-        before == null || node.store().value() >= before.store().value(),
-        "I13 UncleanExcluded",
-        "%s takes the place of %s, which came after it",
-        node,
-        before);
-  }
-
-  /// Another copy of a sealed segment is listed.
-  private void replaced(MetadataEvent.ReplicaReplaced event, List<SimulatedHost> nodes) {
-    ReplicaId added = event.added();
-    Segment of = segments.get(event.segment());
-    if (added == null || of == null) {
-      return;
-    }
-    if (of.leftOut.contains(added)) {
-      outcome(ClusterOutcome.LAGGARD_COMPLETED);
-    }
-    ReplicaId removed = event.removed();
-    if (removed != null && !nodes.get(removed.node().value() - 1).replica().equals(removed)) {
-      outcome(ClusterOutcome.LOST_COPY_REPLACED);
-    }
-  }
-
-  /// An operator gave up what the copies that cannot be reached may hold. Whatever was promised of
-  /// it must lie inside of the gap that the metadata tells of from now on.
-  private void forced(MetadataEvent.SegmentForceSealed event, MetadataState before) {
-    SealedAndOpened item = event.change();
-    PartitionRecord record = Objects.requireNonNull(before.partition(item.partition()));
-    Segment of = of(SegmentDescription.of(item.partition(), record.last()));
-    check(of.sealed == null, "I6 SealOnce", "segment %s sealed twice", item.segment());
-    of.sealed = item.sealed();
-    long everAssigned = of.assigned.isEmpty() ? 0 : of.assigned.lastEntry().getValue().endOffset();
-    check(
-        event.gap().toOffset() >= everAssigned,
-        "I1 UniqueContent",
-        "%s, offsets were given to %s",
-        event,
-        everAssigned);
-    outcome(ClusterOutcome.SEALED_BY_FORCE);
-    Partition partition = of(item.partition());
-    if (partition.ackedOffsets.values().removeIf(offset -> isIn(event.gap(), offset))) {
-      outcome(ClusterOutcome.LOSS_ON_RECORD);
-    }
-    partition.readContents.keySet().removeIf(offset -> isIn(event.gap(), offset));
-  }
-
-  private static boolean isIn(ForcedGap gap, long offset) {
-    return gap.fromOffset() <= offset && offset < gap.toOffset();
-  }
-
-  /// A consumer at an offset is told to go on at another one.
-  void crossed(PartitionId id, long offset, long toOffset) {
-    check(
-        Objects.requireNonNull(newest.partition(id)).gaps().stream()
-            .anyMatch(gap -> isIn(gap, offset) && gap.toOffset() == toOffset),
-        "I8 ChainContiguous",
-        "sent from %s to %s, where no gap is on record",
-        offset,
-        toOffset);
-    outcome(ClusterOutcome.CONSUMER_CROSSED_THE_GAP);
-  }
-
-  private void sealed(SealedAndOpened item, MetadataState before, List<SimulatedHost> nodes) {
-    PartitionRecord partition = Objects.requireNonNull(before.partition(item.partition()));
-    SegmentRecord last = partition.last();
-    Segment of = of(SegmentDescription.of(item.partition(), last));
-    SegmentState.Sealed sealed = item.sealed();
-    long end = sealed.endOffset();
-    check(
-        end >= of.ackedEnd && end >= of.exposedEnd,
-        "I4 SealCoversAcked",
-        "segment %s sealed at %s, acked to %s, exposed to %s",
-        item.segment(),
-        end,
-        of.ackedEnd,
-        of.exposedEnd);
-    check(of.sealed == null, "I6 SealOnce", "segment %s sealed twice", item.segment());
-    of.sealed = sealed;
-    onSeal.accept(of.description, end);
-    if (end == last.baseOffset()) {
-      world.count(ClusterFault.EMPTY_SEGMENT_SEALED);
-      return;
-    }
-    long digest = ChainDigest.start(last.id().value());
-    for (StoredBatch batch : of.assigned.headMap(end).values()) {
-      digest = batch.digestAfter(digest);
-    }
-    check(digest == sealed.digest(), "I6 SealOnce", "segment %s: digest at %s", last.id(), end);
-    tellOutcomes(of, last, sealed, nodes);
-    int holders = 0;
-    for (ReplicaId replica : sealed.replicas()) {
-      holders += holds(replica, last, of, end, nodes) ? 1 : 0;
-    }
-    boolean mayOmitDamaged =
-        last.state() instanceof SegmentState.Sealing
-            && before.featureLevel().isAtLeast(FeatureLevel.CLUSTER_SETTINGS);
-    long omitted =
-        mayOmitDamaged
-            ? of.unwritable.stream().filter(each -> !sealed.replicas().contains(each)).count()
-            : 0;
-    check(
-        holders >= Math.max(1, last.ackQuorum() - omitted),
-        "I7 SealedReplicated",
-        "segment %s sealed at %s is held by %s of %s",
-        last.id(),
-        end,
-        holders,
-        sealed.replicas());
-    if (holders < last.ackQuorum()) {
-      outcome(ClusterOutcome.SEALED_BELOW_THE_ACK_QUORUM);
-    }
-  }
-
-  private void tellOutcomes(
-      Segment of, SegmentRecord last, SegmentState.Sealed sealed, List<SimulatedHost> nodes) {
-    if (of.wasDamaged) {
-      outcome(ClusterOutcome.SEALED_IN_SPITE_OF_DAMAGE);
-    }
-    if (!(last.state() instanceof SegmentState.Sealing sealing)) {
-      of.leftOut =
-          last.replicas().stream().filter(each -> !sealed.replicas().contains(each)).toList();
-      return;
-    }
-    if (sealing.attempt() > 1) {
-      outcome(ClusterOutcome.SEALED_BY_THE_HIGHEST_ATTEMPT);
-    }
-    for (ReplicaId replica : last.replicas()) {
-      ReplicaId now = nodes.get(replica.node().value() - 1).replica();
-      if (!now.equals(replica) && !sealed.replicas().contains(now)) {
-        outcome(ClusterOutcome.SEALED_WITHOUT_THE_WIPED_STORE);
-      }
-    }
-  }
-
-  /// Whether a store holds all of a segment, or did until its disk was wiped or damaged.
-  private static boolean holds(
-      ReplicaId replica, SegmentRecord segment, Segment of, long end, List<SimulatedHost> nodes) {
-    if (of.syncedEnds.getOrDefault(name(replica), segment.baseOffset()) < end) {
-      return false;
-    }
-    ClusterStore store = nodes.get(replica.node().value() - 1).store();
-    if (!store.incarnation().equals(replica.incarnation())) {
-      return true;
-    }
-    ReplicaFile file = store.file(segment.id());
-    return file != null
-        && (file.syncedEnd() >= end
-            || !file.damaged.isEmpty()
-            || !file.inDoubt.isEmpty()
-            || file.wasPowerLost);
-  }
-
-  private void chain(PartitionId id, PartitionRecord partition) {
-    long expected = partition.afterGaps(of(id).startOffset);
-    int epoch = -1;
-    @Nullable SegmentRecord previous = null;
-    for (SegmentRecord segment : everything(id, partition)) {
-      check(segment.baseOffset() == expected, "I8 ChainContiguous", "%s of %s", segment, id);
-      check(
-          segment.epoch() >= epoch
-              && (previous == null
-                  || (segment.epoch() == previous.epoch())
-                      == previous.writer().equals(segment.writer())
-                  || segment.epoch() > previous.epoch()),
-          "I8 ChainContiguous",
-          "epoch of %s after %s",
-          segment,
-          previous);
-      epoch = segment.epoch();
-      if (segment.state() instanceof SegmentState.Sealed sealed) {
-        expected = partition.afterGaps(sealed.endOffset());
-        SegmentState.Sealed known = Objects.requireNonNull(segments.get(segment.id())).sealed;
-        check(
-            known != null
-                && known.endOffset() == sealed.endOffset()
-                && known.digest() == sealed.digest(),
-            "I6 SealOnce",
-            "%s was %s",
-            segment,
-            known);
-      } else {
-        check(
-            segment.equals(partition.last()), "I8 ChainContiguous", "%s is not the last", segment);
-      }
-      previous = segment;
-    }
-  }
-
   // ---- the whole log
 
   /// Every batch of the sealed segments and what is committed of the last one, in offset order.
   List<StoredBatch> log(PartitionId id, PartitionRecord record) {
     List<StoredBatch> log = new ArrayList<>();
     for (SegmentRecord segment : everything(id, record)) {
-      Segment of = segments.get(segment.id());
+      SegmentHistory of = segments.get(segment.id());
       if (of == null) {
         continue;
       }
@@ -926,7 +399,7 @@ final class ClusterHistory {
     if (record == null || !record.last().id().equals(segment.id())) {
       return;
     }
-    Segment of = of(segment);
+    SegmentHistory of = of(segment);
     LogCheck log = of(segment.partition()).log;
     long from = Math.max(log.endOffset(), segment.baseOffset());
     long end = of.committed();
@@ -939,7 +412,7 @@ final class ClusterHistory {
   void checkLog(PartitionId id, PartitionRecord record) {
     LogCheck log = new LogCheck(of(id).startOffset);
     log(id, record).forEach(batch -> log.append(record, batch));
-    Partition partition = of(id);
+    PartitionHistory partition = of(id);
     partition.log = log;
     partition.ackedOffsets.forEach(
         (content, offset) -> log.checkThere("I14 NoCommittedLost", offset, content));

@@ -213,7 +213,7 @@ final class ClusterProducer {
     }
     node.inThisLife(
             () ->
-                node.append(
+                node.writing.append(
                     partition,
                     new SimulatedHost.Request(
                         batch.content,

@@ -3,18 +3,12 @@ package io.floe.simulation.cluster;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.replication.core.WriterState;
-import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
-import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
-import io.floe.model.metadata.ReplicaId;
-import io.floe.model.metadata.SegmentRecord;
-import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.simulation.World;
 import io.floe.simulation.transaction.TransactionBug;
@@ -22,11 +16,9 @@ import io.floe.simulation.transaction.TransactionCase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// One run: three to five nodes with two partitions of three copies, their producers and consumers,
@@ -35,36 +27,35 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Errors: [BrokenInvariant] when a checker, or a core itself, finds a promise broken.
 public final class ClusterSimulation {
-  private static final int PARTITIONS = 2;
+  static final int PARTITIONS = 2;
   private static final int PRODUCERS_OF_A_PARTITION = 2;
   private static final int RACKS = 2;
-  private static final int CALM_STEPS_MAX = 120_000;
-  private static final long AWAY_NANOS = 500 * World.MILLISECOND;
-  private static final long UNINFORMED_NANOS = 400 * World.MILLISECOND;
-  private static final long LAG_NANOS = 20 * World.MILLISECOND;
-  private static final long FORCED_AFTER_NANOS = 150 * World.MILLISECOND;
+
   static final TopicId TOPIC = new TopicId(new UUID(1, 1));
 
-  private final Plan plan;
-  private final Reassigner reassigner;
-  private final LossBudget losses;
+  final Plan plan;
+  final Reassigner reassigner;
+  final LossBudget losses;
   final World<ClusterFault> world;
   final ClusterHistory history;
   final List<SimulatedHost> nodes = new ArrayList<>();
-  private final List<ClusterProducer> producers = new ArrayList<>();
-  private final Map<PartitionId, ClusterConsumer> consumers = new TreeMap<>();
-  private final ClusterNetwork network;
-  private final @Nullable ClusterTransactions transactions;
+  final List<ClusterProducer> producers = new ArrayList<>();
+  final Map<PartitionId, ClusterConsumer> consumers = new TreeMap<>();
+  final ClusterNetwork network;
+  final @Nullable ClusterTransactions transactions;
   final @Nullable ClusterCompaction compaction;
-  private final int partitionCount;
+  final int partitionCount;
   final MetadataLog log;
   final int replicationFactor;
 
   /// How rare faults are in this run: some clusters get work done, others hardly.
-  private final int mildness;
+  final int mildness;
+
+  final FaultInjector faults;
+  final ClusterConvergence convergence;
 
   /// After a recovery there are segments with one replica, so faults no longer destroy records.
-  private boolean isRecovered;
+  boolean isRecovered;
 
   /// What to run.
   ///
@@ -197,6 +188,8 @@ public final class ClusterSimulation {
     if (isMild) {
       nodes.forEach(node -> node.store().mildness = mildness / 2);
     }
+    faults = new FaultInjector(this);
+    convergence = new ClusterConvergence(this);
   }
 
   /// Runs a plan to its end.
@@ -231,7 +224,7 @@ public final class ClusterSimulation {
     long lastStep = world.steps() + steps;
     while (world.steps() < lastStep) {
       step();
-      disturb();
+      faults.disturb();
     }
   }
 
@@ -250,8 +243,8 @@ public final class ClusterSimulation {
 
   /// Ends the faults, waits until the cluster is whole, and checks it.
   Report finish() {
-    heal();
-    settle();
+    faults.heal();
+    convergence.settle();
     partitions().forEach(history::checkLog);
     for (Map.Entry<PartitionId, PartitionRecord> each : partitions().entrySet()) {
       history.checkCopies(each.getKey(), each.getValue(), nodes);
@@ -261,8 +254,8 @@ public final class ClusterSimulation {
     }
     return new Report(
         world.steps(),
-        history.acks(),
-        history.reads(),
+        history.clients.acks(),
+        history.clients.reads(),
         log.newest().segmentCount(),
         world.faults(),
         history.outcomes(),
@@ -329,11 +322,11 @@ public final class ClusterSimulation {
     }
   }
 
-  private void step() {
+  void step() {
     world.step(); // What it changes in a log is checked by the history at once.
   }
 
-  private Map<PartitionId, PartitionRecord> partitions() {
+  Map<PartitionId, PartitionRecord> partitions() {
     Map<PartitionId, PartitionRecord> partitions = new TreeMap<>();
     for (TopicRecord topic : log.newest().topics()) {
       for (PartitionRecord partition : topic.partitions()) {
@@ -341,391 +334,5 @@ public final class ClusterSimulation {
       }
     }
     return partitions;
-  }
-
-  // ---- faults
-
-  private boolean strikes(int oneIn) {
-    return world.strikes(mildness * oneIn);
-  }
-
-  /// Half of the time the writer of a partition: it has most to lose.
-  private SimulatedHost anyone() {
-    if (world.below(2) == 0) {
-      PartitionRecord partition =
-          Objects.requireNonNull(
-              log.newest().partition(new PartitionId(TOPIC, world.below(partitionCount))));
-      return nodes.get(partition.last().writer().node().value() - 1);
-    }
-    return nodes.get(world.below(nodes.size()));
-  }
-
-  private void disturb() {
-    if (strikes(400)) {
-      anyone().crash(false);
-    }
-    if (strikes(500)) {
-      anyone().crash(true);
-    }
-    if (strikes(4_000)) {
-      world.count(ClusterFault.POWER_LOST_EVERYWHERE);
-      nodes.forEach(node -> node.crash(true));
-    }
-    if (strikes(500)) {
-      anyone().pause((1L + world.below(400)) * World.MILLISECOND);
-    }
-    if (strikes(500)) {
-      network.cut(1 + nodes.indexOf(anyone()));
-    }
-    if (strikes(900)) {
-      log.goAway((1L + world.below(300)) * World.MILLISECOND);
-    }
-    if (strikes(500)) {
-      breakSession();
-    }
-    if (strikes(500)) {
-      world.count(ClusterFault.SLOW_DISK);
-      anyone().store().slowDown((1L + world.below(300)) * World.MILLISECOND);
-    }
-    if (strikes(90)) {
-      roll();
-    }
-    if (isRecovered) {
-      return;
-    }
-    if (plan.special() == Special.FORCED_SEALS && world.strikes(300)) {
-      loseQuorum();
-    }
-    if (plan.special() == Special.UNINFORMED_WRITERS && world.strikes(40)) {
-      moveUnheard();
-    }
-    if (plan.special() == Special.HARD_SEALS && world.strikes(200)) {
-      loseWriterAndDamageFollower();
-    }
-    if (plan.special() == Special.HARD_SEALS && world.strikes(600)) {
-      sealBehindTheWriter();
-    }
-    if (plan.special() == Special.DRAINS && world.strikes(150)) {
-      drainAnother();
-    }
-    if (plan.special() == Special.ASSIGNMENTS && world.strikes(250)) {
-      reassigner.act();
-    }
-    if (plan.special() == Special.ASSIGNMENTS && world.strikes(1_000)) {
-      drainAnother();
-    }
-    if (plan.special() == Special.TRIMS && world.strikes(30)) {
-      trim();
-    }
-    if (transactions != null) {
-      disturbTransactions();
-    }
-    if (compaction != null) {
-      disturbCompaction(compaction);
-    }
-    if (strikes(700)) {
-      wipe(anyone());
-    }
-    if (strikes(150)) {
-      flip(anyone());
-    }
-  }
-
-  /// So many copies of an open segment are away that nobody can tell its end; after a while an
-  /// operator gives them up. They come back later, with what they had.
-  private void loseQuorum() {
-    PartitionId id = new PartitionId(TOPIC, world.below(PARTITIONS));
-    SegmentRecord last = Objects.requireNonNull(log.newest().partition(id)).last();
-    int stay = last.replicas().size() - last.ackQuorum(); // One less than Qr.
-    int first = world.below(last.replicas().size());
-    for (int i = 0; i < last.replicas().size() - stay; i++) {
-      ReplicaId away = last.replicas().get((first + i) % last.replicas().size());
-      nodes.get(away.node().value() - 1).keepDown(AWAY_NANOS);
-    }
-    world.after(
-        FORCED_AFTER_NANOS,
-        () -> {
-          List<SimulatedHost> up = nodes.stream().filter(SimulatedHost::isServing).toList();
-          if (!up.isEmpty()) {
-            SimulatedHost node = up.get(world.below(up.size()));
-            node.inThisLife(() -> node.seals().force(id)).run();
-          }
-        });
-  }
-
-  /// A node wrongly takes a writer for dead. Its fence reaches the writer before the metadata does.
-  private void sealBehindTheWriter() {
-    PartitionId id = new PartitionId(TOPIC, world.below(PARTITIONS));
-    SegmentRecord last = Objects.requireNonNull(log.newest().partition(id)).last();
-    SimulatedHost writer = nodes.get(last.writer().node().value() - 1);
-    SimulatedHost sealer = nodes.get(world.below(nodes.size()));
-    if (sealer != writer && sealer.isServing()) {
-      writer.keepUninformed(LAG_NANOS);
-      SegmentDescription segment = SegmentDescription.of(id, last);
-      sealer.inThisLife(() -> sealer.seals().writerEnded(segment, "a false suspicion")).run();
-    }
-  }
-
-  /// Leaves the last acknowledged records readable only on a node that is down. Half of the time
-  /// the third replica has them too.
-  private void loseWriterAndDamageFollower() {
-    PartitionId id = new PartitionId(TOPIC, world.below(PARTITIONS));
-    SegmentRecord last = Objects.requireNonNull(log.newest().partition(id)).last();
-    List<SimulatedHost> followers = new ArrayList<>(nodes);
-    SimulatedHost writer = followers.remove(last.writer().node().value() - 1);
-    SimulatedHost victim = followers.remove(world.below(followers.size()));
-    if (world.below(2) == 0) {
-      network.isolate(followers.getFirst().nodeId().value(), LAG_NANOS);
-    }
-    world.after(
-        LAG_NANOS,
-        () -> {
-          ReplicaFile file = victim.store().file(last.id());
-          boolean isUndisturbed = !world.isCalm() && nodes.stream().allMatch(SimulatedHost::isUp);
-          if (isUndisturbed && file != null && !file.isSealed() && losses.mayLose(victim)) {
-            flip(victim, file);
-            writer.keepDown(AWAY_NANOS);
-          }
-        });
-  }
-
-  /// These faults stay frequent in mild runs, where transactions follow each other closely.
-  private void disturbTransactions() {
-    if (world.strikes(400)) {
-      trim();
-    }
-    if (world.strikes(600)) {
-      roll();
-    }
-    if (world.strikes(6_000)) {
-      // The node hears neither its peers nor the metadata, so it goes on as a deposed leader.
-      SimulatedHost node = anyone();
-      node.keepUninformed(UNINFORMED_NANOS);
-      network.isolate(node.nodeId().value(), UNINFORMED_NANOS);
-    }
-  }
-
-  /// These faults stay frequent in mild runs, where passes follow each other closely.
-  private void disturbCompaction(ClusterCompaction running) {
-    running.disturb();
-    if (world.strikes(800)) {
-      trim();
-    }
-    if (world.strikes(1_500)) {
-      roll();
-    }
-  }
-
-  private void moveUnheard() {
-    PartitionId id = new PartitionId(TOPIC, world.below(PARTITIONS));
-    SegmentRecord last = Objects.requireNonNull(log.newest().partition(id)).last();
-    int first = world.below(last.replicas().size());
-    for (int i = 0; i < last.ackQuorum(); i++) {
-      ReplicaId replica = last.replicas().get((first + i) % last.replicas().size());
-      nodes.get(replica.node().value() - 1).keepUninformed(UNINFORMED_NANOS);
-    }
-    roll(id, true);
-  }
-
-  /// One node at a time.
-  private void drainAnother() {
-    int next = world.below(nodes.size() + 1);
-    endDrains();
-    if (next < nodes.size()) {
-      world.count(ClusterFault.NODE_DRAINED);
-      log.run(new MetadataCommand.SetDraining(nodes.get(next).nodeId(), true));
-    }
-  }
-
-  private void endDrains() {
-    for (NodeRecord node : List.copyOf(log.newest().nodes())) {
-      if (node.isDraining()) {
-        log.run(new MetadataCommand.SetDraining(node.id(), false));
-      }
-    }
-  }
-
-  private void breakSession() {
-    SimulatedHost one = nodes.get(world.below(nodes.size()));
-    SimulatedHost other = nodes.get(world.below(nodes.size()));
-    if (one != other && one.isUp() && other.isUp()) {
-      world.count(ClusterFault.SESSION_BROKEN);
-      one.inThisLife(() -> one.session(1 + nodes.indexOf(other), false)).run();
-      other.inThisLife(() -> other.session(1 + nodes.indexOf(one), false)).run();
-      one.connect(other);
-    }
-  }
-
-  private void roll() {
-    PartitionId partition = new PartitionId(TOPIC, world.below(partitionCount));
-    roll(partition, world.below(3) == 0);
-  }
-
-  private void roll(PartitionId partition, boolean toAnother) {
-    PartitionRecord record = Objects.requireNonNull(log.newest().partition(partition));
-    SimulatedHost node = nodes.get(record.last().writer().node().value() - 1);
-    node.inThisLife(
-            () -> {
-              WriterShell writer = node.writer(partition);
-              if (writer != null) {
-                writer.roll("drawn", toAnother ? anotherLive(node) : null);
-              }
-            })
-        .run();
-  }
-
-  /// Any other node that seems to be up, with a copy or without.
-  private @Nullable NodeId anotherLive(SimulatedHost node) {
-    List<NodeId> live = new ArrayList<>(node.livenessView().now().live());
-    live.remove(node.nodeId());
-    return live.isEmpty() ? null : live.get(world.below(live.size()));
-  }
-
-  /// Deletes records as a user does, and lets old ones go as retention does: up to any committed
-  /// offset, by the word of whoever believes to be the writer.
-  private void trim() {
-    if (compaction != null && !compaction.isDeleting()) {
-      return;
-    }
-    PartitionId id = new PartitionId(TOPIC, world.below(PARTITIONS));
-    SimulatedHost node = anyone();
-    LongBinaryOperator target =
-        (begin, end) -> world.below(3) == 0 ? end : begin + world.below((int) (end - begin) + 1);
-    node.inThisLife(() -> Trims.request(node, id, target)).run();
-  }
-
-  private void wipe(SimulatedHost victim) {
-    if (losses.mayWipe(victim)) {
-      victim.wipe();
-    }
-  }
-
-  private void flip(SimulatedHost victim) {
-    List<ReplicaFile> files = List.copyOf(victim.store().files.values());
-    if (files.isEmpty() || !losses.mayLose(victim)) {
-      return;
-    }
-    flip(victim, files.get(world.below(files.size())));
-  }
-
-  private void flip(SimulatedHost victim, ReplicaFile file) {
-    if (victim.store().flip(file, world.below(2) == 0)) {
-      world.count(
-          file.isSealed() ? ClusterFault.BIT_FLIP_IN_SEALED : ClusterFault.BIT_FLIP_IN_OPEN);
-      world.tell(() -> victim + ": a bit of " + file + " flips");
-      if (!file.isSealed()) {
-        victim.crash(world.below(2) == 0); // Nobody reads it before.
-        if (world.below(2) == 0) {
-          world.after(90 * World.MILLISECOND, () -> crashAgain(victim));
-        }
-      }
-    }
-  }
-
-  /// What was found at the first start must be known at the second.
-  private void crashAgain(SimulatedHost victim) {
-    if (!world.isCalm()) {
-      victim.crash(false);
-    }
-  }
-
-  private void heal() {
-    world.tell(() -> "the faults end");
-    world.calmDown();
-    network.heal();
-    log.comeBack();
-    endDrains();
-    for (SimulatedHost node : nodes) {
-      node.resume();
-      node.start();
-    }
-  }
-
-  private void settle() {
-    for (int i = 0; true; i++) {
-      String unsettled = unsettled();
-      if (unsettled.isEmpty()) {
-        return;
-      }
-      if (i > CALM_STEPS_MAX) {
-        throw new BrokenInvariant(
-            "liveness",
-            "not settled after the faults ended: "
-                + unsettled
-                + String.join("", nodes.stream().map(node -> "\n" + node.state()).toList()));
-      }
-      for (int steps = 0; steps < 50; steps++, i++) {
-        step();
-      }
-    }
-  }
-
-  /// What is not as it should be in the end; empty when all is well.
-  private String unsettled() {
-    String unfinished = transactions == null ? "" : transactions.unsettled();
-    if (!unfinished.isEmpty()) {
-      return unfinished;
-    }
-    for (ClusterProducer producer : producers) {
-      if (!producer.isIdle()) {
-        return producer.toString();
-      }
-    }
-    for (SimulatedHost node : nodes) {
-      if (!node.isQuiet()) {
-        return node + " still seals, repairs or applies";
-      }
-    }
-    for (Map.Entry<PartitionId, PartitionRecord> each : partitions().entrySet()) {
-      String problem = unsettled(each.getKey(), each.getValue());
-      if (!problem.isEmpty()) {
-        return "partition " + each.getKey() + ": " + problem;
-      }
-    }
-    return compaction == null ? "" : compaction.unsettled();
-  }
-
-  private String unsettled(PartitionId id, PartitionRecord partition) {
-    SegmentRecord last = partition.last();
-    SimulatedHost node = nodes.get(last.writer().node().value() - 1);
-    WriterShell writer = node.writer(id);
-    if (writer == null
-        || !writer.record.id().equals(last.id())
-        || writer.core.state() != WriterState.OPEN) {
-      return "nobody writes " + last;
-    }
-    ClusterConsumer consumer = consumers.get(id);
-    if (consumer != null && consumer.position() < writer.core.highWatermark()) {
-      return "consumer at " + consumer.position() + " of " + writer.core.highWatermark();
-    }
-    long present =
-        last.replicas().stream()
-            .filter(replica -> nodes.get(replica.node().value() - 1).replica().equals(replica))
-            .count();
-    if (present < replicationFactor) {
-      return "too few copies of " + last;
-    }
-    for (SegmentRecord segment : partition.chain()) {
-      if (segment.state() instanceof SegmentState.Sealed sealed) {
-        int whole = 0;
-        List<String> files = new ArrayList<>();
-        for (ReplicaId replica : sealed.replicas()) {
-          ClusterStore store = nodes.get(replica.node().value() - 1).store();
-          ReplicaFile file = store.file(segment.id());
-          files.add(replica + ", store " + store.incarnation() + ": " + file);
-          whole +=
-              store.incarnation().equals(replica.incarnation())
-                      && file != null
-                      && file.isSealed()
-                      && file.bad.isEmpty()
-                  ? 1
-                  : 0;
-        }
-        if (whole < replicationFactor || whole < sealed.replicas().size()) {
-          return whole + " whole copies of " + segment + ": " + files;
-        }
-      }
-    }
-    return Reassigner.misplacement(partition);
   }
 }

@@ -109,10 +109,6 @@ final class ClusterStore {
     return incarnation;
   }
 
-  boolean hasFailed() {
-    return hasFailed;
-  }
-
   boolean isFull() {
     return world.nowNanos() < fullUntilNanos;
   }

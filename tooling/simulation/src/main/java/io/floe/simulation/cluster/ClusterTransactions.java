@@ -101,7 +101,7 @@ final class ClusterTransactions implements Brokers {
         new CoordinatorSettings(
             Integer.MAX_VALUE, expirationMillis, idsMax, 99, 99, 99, 99, holdMillis, 500, epochMax);
     nodes.forEach(node -> node.transactions = this);
-    clusterHistory.onSeal(this::sealed);
+    clusterHistory.entries.onSeal(this::sealed);
   }
 
   private static PartitionId partition(int index) {
@@ -263,7 +263,7 @@ final class ClusterTransactions implements Brokers {
                     reply.accept(written(answers.values()));
                   }
                 };
-            node.append(
+            node.writing.append(
                 partition, new Request(batch.content(), batch.info(), connection, role, collect));
           }
         },
@@ -313,7 +313,7 @@ final class ClusterTransactions implements Brokers {
           world.tell(() -> node + ": gets " + marker + " for " + partition);
           OffsetsShell groups = groupCoordinator(node);
           if (DATA.contains(partition)) {
-            node.append(partition, markerRequest(marker, reply));
+            node.writing.append(partition, markerRequest(marker, reply));
           } else if (groups == null) {
             reply.accept(false);
           } else {

@@ -61,7 +61,7 @@ final class CommittedConsumer {
     }
     node.run(
         () ->
-            node.read(
+            node.reads.read(
                 partition,
                 offset,
                 answer -> {

@@ -239,7 +239,7 @@ final class CompactorShell implements CompactionSchedule.Effects, RewriteTarget.
   @Override
   public void cancel(MetadataCommand.CancelRewrite command) {
     if (cancelling.add(command.partition())) {
-      node.propose(command, _ -> cancelling.remove(command.partition()));
+      node.metadataClient.propose(command, _ -> cancelling.remove(command.partition()));
     }
   }
 

@@ -154,7 +154,7 @@ final class InternalLog<R> {
       while (unanswered < SUBMITTED_MAX && !waiting.isEmpty()) {
         Request request = waiting.remove();
         unanswered++;
-        node.later(() -> node.append(partition, request));
+        node.later(() -> node.writing.append(partition, request));
       }
     }
 

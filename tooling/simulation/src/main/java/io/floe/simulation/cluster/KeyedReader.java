@@ -56,7 +56,7 @@ final class KeyedReader {
     position = Math.max(position, partition.logStartOffset());
     node.run(
         () ->
-            node.read(
+            node.reads.read(
                 id,
                 position,
                 answer -> {

@@ -185,10 +185,10 @@ final class MetadataLog {
         states.add(after);
         events.add(event);
         world.tell(() -> "metadata: " + event);
-        history.metadataChanged(event, before, after, nodes);
+        history.entries.metadataChanged(event, before, after, nodes);
       }
       onEntry.accept(accepted.events());
-      nodes.forEach(SimulatedHost::metadataCommitted);
+      nodes.forEach(node -> node.metadataClient.metadataCommitted());
     } else {
       world.tell(() -> "metadata: " + decision + " " + command);
     }
@@ -201,7 +201,7 @@ final class MetadataLog {
       for (MetadataEvent.SealedAndOpened item : applied.applied()) {
         for (SealAndOpenItem asked : seal.items()) {
           if (asked.segment().equals(item.segment())) {
-            history.committed(item, before, asked.attempt());
+            history.entries.committed(item, before, asked.attempt());
           }
         }
       }

@@ -172,7 +172,7 @@ final class PassShell implements PassEffects {
       afterWork(() -> step(new RewriteEvent.Answered(proposal, null)));
       return;
     }
-    node.propose(
+    node.metadataClient.propose(
         () -> decide(command, sinceMillis),
         decision -> {
           if (decision == null && command instanceof MetadataCommand.CommitRewrite) {

@@ -285,7 +285,7 @@ final class RecoveryCheck {
     while (offset < partition.last().baseOffset()) {
       long from = offset;
       List<ReadAnswer> answers = new ArrayList<>();
-      cluster.nodes.forEach(node -> node.run(() -> node.read(id, from, answers::add)));
+      cluster.nodes.forEach(node -> node.run(() -> node.reads.read(id, from, answers::add)));
       for (ReadAnswer answer : answers) {
         if (answer instanceof ReadAnswer.Gap gap) {
           offset = gap.toOffset();

@@ -152,7 +152,7 @@ final class RepairShell implements RepairEffects {
   @Override
   public void prepare(NodeId source) {
     ReplicaFile file = file();
-    byte[] local = isRewritten() ? null : node.localTable(segment);
+    byte[] local = isRewritten() ? null : node.writing.localTable(segment);
     if (local != null) {
       table(local);
     } else {
@@ -252,7 +252,7 @@ final class RepairShell implements RepairEffects {
 
   @Override
   public void proposeReplaceReplica(SegmentState.Sealed seen, @Nullable ReplicaId replaced) {
-    node.submit(
+    node.metadataClient.submit(
         MetadataCommand.ReplaceReplica.offering(
             node.metadata().featureLevel(),
             segment.partition(),
@@ -275,7 +275,7 @@ final class RepairShell implements RepairEffects {
 
   @Override
   public void readMetadata() {
-    node.readMetadata(
+    node.metadataClient.readMetadata(
         this::stateApplied, () -> world.after(RETRY_NANOS, node.inThisLife(this::readMetadata)));
   }
 

@@ -126,7 +126,7 @@ final class ReplicaShell implements ReplicaEffects {
   @Override
   public void prepare(NodeId source) {
     ReplicaFile file = file();
-    byte[] local = node.localTable(segment);
+    byte[] local = node.writing.localTable(segment);
     if (local != null) {
       putTable(file, local);
     } else {
@@ -238,7 +238,7 @@ final class ReplicaShell implements ReplicaEffects {
   public void stopWriter(long attempt) {
     // A real writer has no replica actor, and learns of a seal from the metadata.
     if (attempt != ReplicationMessage.Fenced.SEALED) {
-      node.stopWriter(segment.id());
+      node.writing.stopWriter(segment.id());
     }
   }
 

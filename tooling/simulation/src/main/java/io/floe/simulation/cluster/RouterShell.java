@@ -158,7 +158,7 @@ final class RouterShell implements ReplicaRouter.Host {
   public void stopWriter(PartitionId partition, NodeId from, ReplicationMessage.OfSegment message) {
     node.later(
         () -> {
-          node.stopWriter(message.segment());
+          node.writing.stopWriter(message.segment());
           if (core.writerStopped(message.segment())) {
             deliver(from, message, Payload.NONE);
           }

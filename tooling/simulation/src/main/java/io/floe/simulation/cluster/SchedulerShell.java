@@ -236,7 +236,7 @@ final class SchedulerShell implements SchedulerHost {
           removal);
       node.history.outcome(ClusterOutcome.SURPLUS_REPLICA_VERIFIED);
     }
-    node.submit(removal, _ -> step(new SchedulerEvent.RemovalEnded(isSurplus)));
+    node.metadataClient.submit(removal, _ -> step(new SchedulerEvent.RemovalEnded(isSurplus)));
   }
 
   @Override

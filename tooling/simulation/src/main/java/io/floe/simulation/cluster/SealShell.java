@@ -93,7 +93,8 @@ final class SealShell implements SealEffects {
   /// An operator forces a seal, but only of a segment that lacks a recovery quorum.
   void force(PartitionId id) {
     PartitionRecord partition = node.metadata().partition(id);
-    if (partition != null && !node.isRecoverable(SegmentDescription.of(id, partition.last()))) {
+    if (partition != null
+        && !node.reads.isRecoverable(SegmentDescription.of(id, partition.last()))) {
       var _ = core.force(id, null, "simulated", false, world.nowNanos());
     }
   }
@@ -140,7 +141,7 @@ final class SealShell implements SealEffects {
             item.expectedAttempt() > 0 ? ClusterFault.SEALER_REPLACED : ClusterFault.SEAL_BEGUN);
       }
     }
-    node.propose(
+    node.metadataClient.propose(
         command,
         decision -> {
           if (decision == null) {

@@ -1,50 +1,36 @@
 package io.floe.simulation.cluster;
 
-import io.floe.consensus.metadata.core.Decision;
-import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.node.SealEvent;
 import io.floe.consensus.replication.core.AppendRefusal;
-import io.floe.consensus.replication.core.FollowerEvent;
-import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.StartupRecovery;
-import io.floe.consensus.replication.core.TransactionGateRules;
-import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterEvent;
-import io.floe.consensus.replication.core.WriterSettings;
-import io.floe.consensus.replication.core.WriterState;
 import io.floe.consensus.replication.core.repair.RepairEvent;
-import io.floe.consensus.replication.core.repair.SourcePacer;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
 import io.floe.consensus.replication.core.replica.ReplicaStart;
 import io.floe.consensus.replication.message.ReplicationMessage;
-import io.floe.consensus.replication.message.ReplicationMessage.Fetched;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;
-import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
-import io.floe.model.metadata.StoredProducers;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.metadata.WriterId;
 import io.floe.model.transaction.TransactionError;
 import io.floe.simulation.World;
 import io.floe.simulation.cluster.ClusterNetwork.Payload;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated machine: a disk that outlives its processes, and a process with a shell for each
@@ -52,24 +38,10 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedHost implements ClusterStore.Listener {
   private static final long TICK_NANOS = 8 * World.MILLISECOND;
   private static final int PLAN_EVERY_TICKS = 4;
-  private static final long LAG_NANOS_MAX = 4 * World.MILLISECOND;
-  private static final long TABLE_TIMEOUT_NANOS = 20 * World.MILLISECOND;
 
   /// Number of the requests for the producer table at the end of a sealed segment. Any other one is
   /// for that at the base.
-  private static final long TABLE_AT_END = 2;
-
-  /// Small, so that every bound is reached.
-  private static final WriterSettings SETTINGS =
-      new WriterSettings(
-          8,
-          3_000,
-          4,
-          1_000,
-          15 * World.MILLISECOND,
-          20 * World.MILLISECOND,
-          200 * World.MILLISECOND,
-          30 * World.MILLISECOND);
+  static final long TABLE_AT_END = 2;
 
   final World<ClusterFault> world;
   final ClusterHistory history;
@@ -85,21 +57,23 @@ final class SimulatedHost implements ClusterStore.Listener {
   /// Null in a run without compaction.
   @Nullable ClusterCompaction compaction;
 
-  private final int id;
-  private final List<SimulatedHost> nodes;
+  final int id;
+  final List<SimulatedHost> nodes;
   private final ClusterNetwork network;
-  private final MetadataLog log;
-  private final ClusterStore store;
+  final MetadataLog log;
+  final ClusterStore store;
+  final MessageDispatcher messages;
+  final FetchServer fetches;
+  final ReadServer reads;
+  final MetadataClient metadataClient;
+  final HostWriters writing;
 
   /// Nobody starts it before.
   private long downUntilNanos;
 
-  /// It hears nothing of the metadata before.
-  private long uninformedUntilNanos;
-
   // Of a life.
-  private long life;
-  private boolean isUp;
+  long life;
+  boolean isUp;
   private long pausedUntilNanos;
   private long process;
   private int applied;
@@ -111,7 +85,7 @@ final class SimulatedHost implements ClusterStore.Listener {
   /// Null until the node serves.
   private @Nullable SealShell seals;
 
-  private @Nullable RouterShell router;
+  @Nullable RouterShell router;
   private @Nullable SchedulerShell repairs;
   private @Nullable CompactorShell compactor;
 
@@ -119,15 +93,10 @@ final class SimulatedHost implements ClusterStore.Listener {
   private final TreeSet<SegmentId> finishing = new TreeSet<>();
 
   private boolean isMetadataAnswering = true;
-  private final Map<SegmentId, ReplicaShell> replicas = new TreeMap<>();
-  private final Map<PartitionId, WriterShell> writers = new TreeMap<>();
-  private final TreeSet<SegmentId> begun = new TreeSet<>();
+  final Map<SegmentId, ReplicaShell> replicas = new TreeMap<>();
 
   /// Peers, with their lives.
-  private final Map<Integer, Long> sessions = new TreeMap<>();
-
-  /// Partitions to write as soon as the producer table at the end of a segment is here.
-  private final Map<SegmentId, PartitionId> awaitedTables = new TreeMap<>();
+  final Map<Integer, Long> sessions = new TreeMap<>();
 
   private final ArrayDeque<Runnable> todo = new ArrayDeque<>();
   private boolean isRunning;
@@ -188,6 +157,11 @@ final class SimulatedHost implements ClusterStore.Listener {
     store.listen(this);
     livenessView = new SimulatedDetectors(this, nodes, network);
     startup = new StartupShell(this, log);
+    messages = new MessageDispatcher(this);
+    fetches = new FetchServer(this);
+    reads = new ReadServer(this);
+    metadataClient = new MetadataClient(this);
+    writing = new HostWriters(this);
   }
 
   // ---- who
@@ -229,7 +203,7 @@ final class SimulatedHost implements ClusterStore.Listener {
   }
 
   boolean isFinishing(SegmentId segment) {
-    WriterShell writer = writerOf(segment);
+    WriterShell writer = writing.writerOf(segment);
     return finishing.contains(segment) || (writer != null && writer.isLive());
   }
 
@@ -241,7 +215,7 @@ final class SimulatedHost implements ClusterStore.Listener {
     return Objects.requireNonNull(repairs);
   }
 
-  private @Nullable RepairShell repairOf(SegmentId segment) {
+  @Nullable RepairShell repairOf(SegmentId segment) {
     return repairs == null ? null : repairs.get(segment);
   }
 
@@ -275,7 +249,7 @@ final class SimulatedHost implements ClusterStore.Listener {
   }
 
   @Nullable WriterShell writer(PartitionId partition) {
-    return writers.get(partition);
+    return writing.writers.get(partition);
   }
 
   boolean isQuiet() {
@@ -294,7 +268,7 @@ final class SimulatedHost implements ClusterStore.Listener {
   String state() {
     StringBuilder state = new StringBuilder(toString());
     state.append(isUp ? " up, applied " : " down, applied ").append(applied);
-    writers.values().forEach(writer -> state.append("\n  ").append(writer));
+    writing.writers.values().forEach(writer -> state.append("\n  ").append(writer));
     replicas.values().forEach(copy -> state.append("\n  ").append(copy.core));
     if (seals != null) {
       seals.core.sealers().forEach(sealer -> state.append("\n  ").append(sealer));
@@ -328,7 +302,7 @@ final class SimulatedHost implements ClusterStore.Listener {
     return inLife(life, action);
   }
 
-  private Runnable inLife(long itsLife, Runnable action) {
+  Runnable inLife(long itsLife, Runnable action) {
     return () -> {
       if (itsLife != life) {
         return;
@@ -435,15 +409,6 @@ final class SimulatedHost implements ClusterStore.Listener {
     world.soon(60 * World.MILLISECOND, this::start);
   }
 
-  /// It hears nothing of the metadata group for a while, which hears it.
-  void keepUninformed(long nanos) {
-    uninformedUntilNanos = world.nowNanos() + nanos;
-  }
-
-  private boolean isUninformed() {
-    return world.nowNanos() < uninformedUntilNanos && !world.isCalm();
-  }
-
   /// It is off for a while.
   void keepDown(long nanos) {
     downUntilNanos = world.nowNanos() + nanos;
@@ -456,16 +421,14 @@ final class SimulatedHost implements ClusterStore.Listener {
     pausedUntilNanos = 0;
     appliedAtCrash = applied;
     replicas.clear();
-    writers.clear();
+    writing.clear();
     finishing.clear();
     seals = null;
     router = null;
     compactor = null;
     repairs = null;
     livenessView = new SimulatedDetectors(this, nodes, network);
-    begun.clear();
     sessions.clear();
-    awaitedTables.clear();
     todo.clear();
     isMetadataAnswering = true;
     long ended = life;
@@ -523,7 +486,7 @@ final class SimulatedHost implements ClusterStore.Listener {
     } else {
       sessions.remove(peer);
     }
-    for (WriterShell writer : List.copyOf(writers.values())) {
+    for (WriterShell writer : List.copyOf(writing.writers.values())) {
       writer.session(peer, isOpen);
     }
   }
@@ -534,170 +497,15 @@ final class SimulatedHost implements ClusterStore.Listener {
 
   void receive(int from, ReplicationMessage message, Payload payload) {
     if (isServing()) {
-      inThisLife(() -> dispatch(from, message, payload)).run();
+      inThisLife(() -> messages.dispatch(from, message, payload)).run();
     }
   }
 
-  private void dispatch(int from, ReplicationMessage message, Payload payload) {
-    NodeId peer = new NodeId(from);
-    switch (message) {
-      case ReplicationMessage.Append _,
-          ReplicationMessage.AskStatus _,
-          ReplicationMessage.LeadershipCheck _,
-          ReplicationMessage.Fence _,
-          ReplicationMessage.Recover _ ->
-          Objects.requireNonNull(router)
-              .receive(peer, (ReplicationMessage.OfSegment) message, payload);
-      case ReplicationMessage.HighWatermarks m ->
-          m.segments()
-              .forEach(
-                  each ->
-                      onReplica(
-                          each.segment(),
-                          new ReplicaEvent.HighWatermarkReceived(each.highWatermark())));
-      case ReplicationMessage.Acks m -> {
-        for (ReplicationMessage.DurableEnd each : m.segments()) {
-          toSender(
-              from, each.segment(), new FollowerEvent.Acked(m.store(), m.life(), each.endOffset()));
-        }
-      }
-      case ReplicationMessage.Nack m -> toSender(from, m.segment(), new FollowerEvent.Nacked(m));
-      case ReplicationMessage.Fenced m ->
-          toSender(from, m.segment(), new FollowerEvent.FencedTold(m));
-      case ReplicationMessage.Status m ->
-          toSender(from, m.segment(), new FollowerEvent.StatusTold(m));
-      case ReplicationMessage.LeadershipReply m -> {
-        WriterShell writer = writerOf(m.segment());
-        if (writer != null && writer.isLive()) {
-          writer.leadershipAnswered(from, m);
-        }
-      }
-      case ReplicationMessage.FenceReport _,
-          ReplicationMessage.FenceRefused _,
-          ReplicationMessage.Recovered _,
-          ReplicationMessage.RecoverFailed _ ->
-          seals().step(new SealEvent.FromPeer(peer, (ReplicationMessage.OfSegment) message));
-      case ReplicationMessage.Fetch m -> serve(from, m);
-      case ReplicationMessage.Fetched m -> fetched(m, payload.batches());
-      case ReplicationMessage.FetchRefused m -> {
-        RepairShell repair = repairOf(m.segment());
-        if (repair != null) {
-          repair.refused(m);
-        } else {
-          onReplica(m.segment(), new ReplicaEvent.FetchFailed(m.requestId()));
-        }
-      }
-      case ReplicationMessage.AskSummary _, ReplicationMessage.Summary _ -> {
-        // Nothing here keeps records by age or size.
-      }
-      case ReplicationMessage.FetchTable m -> {
-        ReplicaFile file = store.file(m.segment());
-        byte[] table =
-            file == null ? null : m.requestId() == TABLE_AT_END ? file.tableAtEnd() : file.table;
-        if (table != null) {
-          send(
-              from,
-              new ReplicationMessage.FetchedTable(m.requestId(), m.segment(), 0, table.length),
-              new Payload(List.of(), table));
-        }
-      }
-      case ReplicationMessage.FetchedTable m -> {
-        RepairShell repair = repairOf(m.segment());
-        ReplicaShell copy = replicas.get(m.segment());
-        byte[] table = Objects.requireNonNull(payload.table());
-        if (m.requestId() == TABLE_AT_END) {
-          tableArrived(m.segment(), ProducerState.decode(table));
-        } else if (repair != null) {
-          repair.table(table);
-        } else if (copy != null) {
-          copy.table(table);
-        }
-      }
-    }
-  }
-
-  private void onReplica(SegmentId segment, ReplicaEvent event) {
+  void onReplica(SegmentId segment, ReplicaEvent event) {
     ReplicaShell copy = replicas.get(segment);
     if (copy != null) {
       copy.step(event);
       forgetIfDone(copy);
-    }
-  }
-
-  private @Nullable WriterShell writerOf(SegmentId segment) {
-    for (WriterShell writer : writers.values()) {
-      if (writer.segment.id().equals(segment)) {
-        return writer;
-      }
-    }
-    return null;
-  }
-
-  private void toSender(int from, SegmentId segment, FollowerEvent event) {
-    WriterShell writer = writerOf(segment);
-    if (writer != null) {
-      writer.follower(from, event);
-    }
-  }
-
-  private void serve(int from, ReplicationMessage.Fetch fetch) {
-    ReplicaFile file = store.file(fetch.segment());
-    if (file == null) {
-      refuse(from, fetch, ReplicationMessage.FetchRefused.Reason.NO_COPY);
-      return;
-    }
-    SourcePacer pacer = repairs().sourcePacer;
-    int maxBytes =
-        Math.min(
-            fetch.maxBytes(), pacer.allowedBytes(metadata(), fetch.segment(), world.nowNanos()));
-    if (maxBytes == 0) {
-      refuse(from, fetch, ReplicationMessage.FetchRefused.Reason.BUSY);
-      return;
-    }
-    int first = file.countTo(fetch.fromOffset());
-    List<StoredBatch> batches = new ArrayList<>();
-    int bytes = 0;
-    for (StoredBatch batch : file.batches.subList(Math.min(first, file.synced), file.synced)) {
-      if (batch.endOffset() > fetch.toOffset()
-          || file.bad.contains(batch.baseOffset())
-          || (!batches.isEmpty() && bytes + batch.info().sizeBytes() > maxBytes)) {
-        break;
-      }
-      batches.add(batch);
-      bytes += batch.info().sizeBytes();
-    }
-    if (batches.isEmpty() || file.endOf(first) != fetch.fromOffset()) {
-      refuse(from, fetch, ReplicationMessage.FetchRefused.Reason.BEYOND_END);
-      return;
-    }
-    pacer.sent(metadata(), fetch.segment(), bytes, world.nowNanos());
-    send(
-        from,
-        new Fetched(
-            fetch.requestId(),
-            fetch.segment(),
-            fetch.fromOffset(),
-            batches.getLast().endOffset(),
-            0,
-            file.digestOf(first + batches.size())),
-        new Payload(batches, null));
-  }
-
-  private void refuse(
-      int to, ReplicationMessage.Fetch fetch, ReplicationMessage.FetchRefused.Reason reason) {
-    send(
-        to,
-        new ReplicationMessage.FetchRefused(fetch.requestId(), fetch.segment(), reason, 0),
-        Payload.NONE);
-  }
-
-  private void fetched(Fetched fetched, List<StoredBatch> batches) {
-    RepairShell repair = repairOf(fetched.segment());
-    ReplicaShell copy = replicas.get(fetched.segment());
-    if (repair != null) {
-      repair.fetched(fetched, batches);
-    } else if (copy != null) {
-      copy.fetched(fetched, batches);
     }
   }
 
@@ -710,10 +518,11 @@ final class SimulatedHost implements ClusterStore.Listener {
               ReplicaShell replica = replicas.get(segment);
               // A replica that starts after the seal does not follow its writer's last writes.
               if (replica != null
-                  && (!begun.contains(segment) || endOffset <= replica.core.acceptedEnd())) {
+                  && (!writing.begun.contains(segment)
+                      || endOffset <= replica.core.acceptedEnd())) {
                 onReplica(segment, new ReplicaEvent.Durable(endOffset));
               }
-              WriterShell writer = writerOf(segment);
+              WriterShell writer = writing.writerOf(segment);
               if (writer != null && writer.isLive()) {
                 writer.durable(endOffset);
               }
@@ -745,44 +554,19 @@ final class SimulatedHost implements ClusterStore.Listener {
 
   @Override
   public void onFailed() {
-    if (bug == ClusterBug.OFFSET_REASSIGNED_AFTER_FAILURE && goOnAfterFailure()) {
+    if (bug == ClusterBug.OFFSET_REASSIGNED_AFTER_FAILURE && writing.goOnAfterFailure()) {
       return;
     }
     inThisLife(
             () -> {
-              writers.values().forEach(writer -> writer.step(new WriterEvent.StoreFailed()));
+              writing
+                  .writers
+                  .values()
+                  .forEach(writer -> writer.step(new WriterEvent.StoreFailed()));
               replicas.values().forEach(copy -> copy.step(new ReplicaEvent.StoreFailed()));
             })
         .run();
     world.soon(5 * World.MILLISECOND, inThisLife(() -> crash(true)));
-  }
-
-  /// Not before the producer table is synced: the store drops it, and nobody can go on.
-  private boolean goOnAfterFailure() {
-    for (WriterShell writer : writers.values()) {
-      ReplicaFile file = store.file(writer.segment.id());
-      if (writer.isLive()
-          && file != null
-          && file.isTableSynced
-          && file.batches.size() > file.synced) {
-        store.kill();
-        file.cut(file.synced);
-        writer.resume(
-            resumed(writer.record, file.endOffset(), file.tableAt(file.endOffset()).encode()));
-        replicas.remove(writer.segment.id());
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /// What no writer must do: go on with a segment.
-  WriterCore resumed(SegmentRecord segment, long endOffset, byte[] table) {
-    return new WriterCore(
-        changed(segment, segment.id(), endOffset),
-        ProducerState.decode(table),
-        SETTINGS,
-        this::trace);
   }
 
   static SegmentRecord changed(SegmentRecord segment, SegmentId id, long baseOffset) {
@@ -796,93 +580,9 @@ final class SimulatedHost implements ClusterStore.Listener {
         new SegmentState.Open());
   }
 
-  private void trace(
-      SegmentId segment, Object action, WriterState from, WriterState to, String reason) {
-    world.tell(
-        () ->
-            this
-                + ": writer of "
-                + segment
-                + " "
-                + from
-                + " → "
-                + to
-                + " by "
-                + action
-                + ", "
-                + reason);
-  }
-
   // ---- metadata
 
-  void submit(MetadataCommand command, Consumer<@Nullable Decision> onOutcome) {
-    submit(log.once(command), onOutcome);
-  }
-
-  private void submit(Supplier<Decision> entry, Consumer<@Nullable Decision> onOutcome) {
-    long begunIn = life;
-    log.submit(
-        entry,
-        decision ->
-            inLife(begunIn, () -> onOutcome.accept(isUninformed() ? null : decision)).run());
-  }
-
-  void propose(MetadataCommand command, Consumer<@Nullable Decision> onOutcome) {
-    propose(log.once(command), onOutcome);
-  }
-
-  /// Proposes an entry. As on a real node, the entry is applied here before the answer arrives.
-  void propose(Supplier<Decision> entry, Consumer<@Nullable Decision> onOutcome) {
-    submit(
-        entry,
-        decision -> {
-          if (decision != null) {
-            applyTo(log.newestIndex());
-          }
-          onOutcome.accept(decision);
-        });
-  }
-
-  /// Applies all that is committed now, then runs.
-  void readMetadata(Runnable then) {
-    readMetadata(then, () -> {});
-  }
-
-  void readMetadata(Runnable then, Runnable otherwise) {
-    long begunIn = life;
-    log.read(
-        index ->
-            inLife(
-                    begunIn,
-                    () -> {
-                      if (index == null || isUninformed()) {
-                        otherwise.run();
-                      } else {
-                        applyTo(index);
-                        then.run();
-                      }
-                    })
-                .run());
-  }
-
-  /// An entry was committed; this node hears of it a little later.
-  void metadataCommitted() {
-    if (!isUp) {
-      return;
-    }
-    int index = log.newestIndex();
-    if (isUninformed()) {
-      world.after(uninformedUntilNanos - world.nowNanos(), inThisLife(() -> applyTo(index)));
-      return;
-    }
-    boolean isLagging = world.strikes(40);
-    if (isLagging) {
-      world.count(ClusterFault.METADATA_LAG);
-    }
-    world.soon(isLagging ? 60 * LAG_NANOS_MAX : LAG_NANOS_MAX, inThisLife(() -> applyTo(index)));
-  }
-
-  private void applyTo(int index) {
+  void applyTo(int index) {
     while (applied < index) {
       MetadataState before = metadata();
       applied++;
@@ -918,7 +618,7 @@ final class SimulatedHost implements ClusterStore.Listener {
     if (!isServing()) {
       return;
     }
-    WriterShell writer = writers.get(pid);
+    WriterShell writer = writing.writers.get(pid);
     if (writer != null && writer.isLive()) {
       writer.chainChanged(now);
     }
@@ -946,29 +646,7 @@ final class SimulatedHost implements ClusterStore.Listener {
 
   private void applySegment(PartitionId pid, SegmentRecord segment) {
     if (segment.state() instanceof SegmentState.Open && segment.replicas().contains(replica())) {
-      applyOpen(pid, segment);
-    }
-  }
-
-  private void applyOpen(PartitionId pid, SegmentRecord segment) {
-    if (segment.writer().equals(writerId())) {
-      if (begun.add(segment.id())) {
-        beginWriting(pid, segment);
-      }
-    } else if (bug == ClusterBug.SEGMENT_RESUMED_AFTER_RESTART
-        && segment.writer().node().equals(nodeId())
-        && begun.add(segment.id())) {
-      resumeWriting(pid, segment, SegmentDescription.of(pid, segment));
-    }
-  }
-
-  private void resumeWriting(
-      PartitionId pid, SegmentRecord segment, SegmentDescription description) {
-    ReplicaFile file = store.create(description);
-    if (file.table != null) {
-      WriterCore core = resumed(segment, file.endOffset(), file.tableAt(file.endOffset()).encode());
-      replicas.remove(segment.id());
-      writers.put(pid, new WriterShell(this, pid, segment, core));
+      writing.applyOpen(pid, segment);
     }
   }
 
@@ -980,296 +658,7 @@ final class SimulatedHost implements ClusterStore.Listener {
     }
   }
 
-  void stopWriter(SegmentId segment) {
-    WriterShell writer = writerOf(segment);
-    if (writer != null && writer.isLive()) {
-      writer.step(new WriterEvent.Fenced());
-    }
-  }
-
-  /// The table at a segment's base, if a copy on this node holds what is below it.
-  byte @Nullable [] localTable(SegmentDescription segment) {
-    PartitionRecord partition = metadata().partition(segment.partition());
-    if (partition == null) {
-      return null;
-    }
-    if (segment.baseOffset() == 0) {
-      return new ProducerState().encode();
-    }
-    long startOffset = history.startOffset(segment.partition());
-    if (segment.baseOffset() < startOffset) {
-      return null; // A recovery may have lost what came before, so only a replica has the table.
-    }
-    boolean isFirst = partition.chain().get(0).id().equals(segment.id());
-    StoredProducers atStart = partition.producersAtStart();
-    if (atStart != null && isFirst) {
-      return atStart.bytes();
-    }
-    if (isFirst
-        && (partition.afterGaps(0) == segment.baseOffset()
-            || startOffset == segment.baseOffset())) {
-      return passedOver(new ProducerState(), segment.baseOffset()); // All before it was given up.
-    }
-    for (SegmentRecord before : partition.chain()) {
-      if (before.state() instanceof SegmentState.Sealed sealed
-          && partition.afterGaps(sealed.endOffset()) == segment.baseOffset()) {
-        ReplicaFile file = store.file(before.id());
-        boolean isWhole =
-            file != null
-                && file.table != null
-                && file.bad.isEmpty()
-                && file.digestOf(file.countTo(sealed.endOffset())) == sealed.digest();
-        return isWhole
-            ? passedOver(
-                bugs.tableAt(Objects.requireNonNull(file), sealed.endOffset()),
-                segment.baseOffset())
-            : null;
-      }
-    }
-    return null;
-  }
-
-  private static byte[] passedOver(ProducerState table, long toOffset) {
-    table.passOver(toOffset);
-    table.beginSegment();
-    return table.encode();
-  }
-
-  // ---- writing
-
-  void beginWriting(PartitionId pid, SegmentRecord segment) {
-    WriterShell before = writers.get(pid);
-    if (before != null && before.isLive()) {
-      before.whenEnded(() -> isToBeWritten(pid, segment), () -> beginWriting(pid, segment));
-      return;
-    }
-    if (before != null
-        && before.core.state() == WriterState.SEALED
-        && before.core.endOffset() == segment.baseOffset()
-        && before.record.writer().equals(segment.writer())
-        && before.record.epoch() == segment.epoch()) {
-      WriterCore successor = before.core.successor(segment);
-      write(pid, segment, successor, successor.encodeProducers());
-      return;
-    }
-    byte[] table = localTable(SegmentDescription.of(pid, segment));
-    if (table == null) {
-      fetchTable(pid, segment);
-    } else {
-      writeAfter(pid, segment, table);
-    }
-  }
-
-  /// Asks those who have all of the segment before, one after the other, until one answers.
-  private void fetchTable(PartitionId pid, SegmentRecord segment) {
-    PartitionRecord partition = metadata().partition(pid);
-    int index = partition == null ? -1 : partition.indexOf(segment.id());
-    if (partition == null
-        || index < 1
-        || !(partition.chain().get(index - 1).state() instanceof SegmentState.Sealed sealed)) {
-      return;
-    }
-    SegmentId before = partition.chain().get(index - 1).id();
-    awaitedTables.put(before, pid);
-    world.count(ClusterFault.TABLE_FETCHED);
-    send(
-        sealed.replicas().get(world.below(sealed.replicas().size())).node().value(),
-        new ReplicationMessage.FetchTable(TABLE_AT_END, before),
-        Payload.NONE);
-    world.after(
-        TABLE_TIMEOUT_NANOS,
-        inThisLife(
-            () -> {
-              // A later segment may wait for the same table by now.
-              PartitionRecord now = metadata().partition(pid);
-              if (awaitedTables.remove(before, pid)
-                  && now != null
-                  && isToBeWritten(pid, now.last())) {
-                beginWriting(pid, now.last());
-              }
-            }));
-  }
-
-  private void tableArrived(SegmentId before, ProducerState table) {
-    PartitionId pid = awaitedTables.remove(before);
-    PartitionRecord partition = pid == null ? null : metadata().partition(pid);
-    // The answer may be for an earlier segment than the one that is open by now.
-    if (pid != null
-        && partition != null
-        && partition.afterGaps(table.endOffset()) == partition.last().baseOffset()
-        && isToBeWritten(pid, partition.last())) {
-      writeAfter(pid, partition.last(), passedOver(table, partition.last().baseOffset()));
-    }
-  }
-
-  /// Whether a segment still waits for its writer here.
-  private boolean isToBeWritten(PartitionId pid, SegmentRecord segment) {
-    PartitionRecord partition = metadata().partition(pid);
-    return partition != null
-        && partition.last().equals(segment)
-        && segment.state() instanceof SegmentState.Open
-        && segment.writer().equals(writerId())
-        && writerOf(segment.id()) == null;
-  }
-
-  private void writeAfter(PartitionId pid, SegmentRecord segment, byte[] tableAtBase) {
-    byte[] table = bugs.asBug(tableAtBase, segment.baseOffset());
-    ProducerState decoded = ProducerState.decode(table);
-    TransactionGateRules rules =
-        transactions == null ? TransactionGateRules.SAFE : transactions.rules.gate();
-    WriterCore core = new WriterCore(segment, decoded, SETTINGS, this::trace, rules);
-    write(pid, segment, core, table);
-  }
-
-  private void write(PartitionId pid, SegmentRecord segment, WriterCore core, byte[] table) {
-    SegmentDescription description = SegmentDescription.of(pid, segment);
-    WriterShell before = writers.get(pid);
-    world.tell(() -> this + ": writes " + segment);
-    history.trace.writes(id, segment.id());
-    history.tableLoaded(description, table);
-    ReplicaFile file = store.create(description);
-    store.putTable(file, table);
-    boolean wasFenced = replicas.containsKey(segment.id());
-    WriterShell writer = new WriterShell(this, pid, segment, core);
-    writers.put(pid, writer);
-    if (wasFenced) {
-      writer.step(new WriterEvent.Fenced()); // The fence came before OPEN.
-    }
-    sessions.keySet().forEach(peer -> writer.session(peer, true));
-    if (before != null) {
-      List<Request> waiting = List.copyOf(before.handedOver);
-      before.handedOver.clear();
-      waiting.forEach(writer::request);
-    }
-  }
-
-  /// Takes a batch to append.
-  void append(PartitionId pid, Request request) {
-    WriterShell writer = writers.get(pid);
-    if (writer == null) {
-      world.count(ClusterFault.APPEND_TO_NO_WRITER);
-      request.onAnswer().accept(new Answer.Refused(AppendRefusal.NOT_WRITER));
-      return;
-    }
-    writer.request(request);
-    if (!writer.handedOver.isEmpty() && writers.get(pid) == writer) {
-      // Sealed, and another node goes on.
-      world.count(ClusterFault.APPEND_TO_NO_WRITER);
-      List<Request> waiting = List.copyOf(writer.handedOver);
-      writer.handedOver.clear();
-      waiting.forEach(each -> each.onAnswer().accept(new Answer.Refused(AppendRefusal.NOT_WRITER)));
-    }
-  }
-
-  /// A writer appends to what the metadata has opened, never to what it is about to open.
-  void checkHeardOf(SegmentDescription segment) {
-    ClusterHistory.check(
-        segment.id().value() < log.newest().nextSegmentId(),
-        "I2 OneWriter",
-        "segment %s is written before it was opened",
-        segment.id());
-  }
-
   // ---- reading
-
-  void read(PartitionId pid, long offset, Consumer<ReadAnswer> onAnswer) {
-    PartitionRecord partition = metadata().partition(pid);
-    if (partition == null || !isServing()) {
-      onAnswer.accept(new ReadAnswer.NotHere());
-      return;
-    }
-    if (offset < partition.logStartOffset()) {
-      world.count(ClusterFault.READ_BELOW_THE_LOG_START);
-      onAnswer.accept(new ReadAnswer.OutOfRange(partition.logStartOffset()));
-      return;
-    }
-    for (ForcedGap gap : partition.gaps()) {
-      if (gap.fromOffset() <= offset && offset < gap.toOffset()) {
-        onAnswer.accept(new ReadAnswer.Gap(gap.toOffset()));
-        return;
-      }
-    }
-    SegmentRecord found = partition.chain().get(0);
-    for (SegmentRecord segment : partition.chain()) {
-      if (segment.baseOffset() <= offset) {
-        found = segment;
-      }
-    }
-    SegmentDescription description = SegmentDescription.of(pid, found);
-    ReplicaFile file = store.file(found.id());
-    ReplicaShell copy = replicas.get(found.id());
-    WriterShell own = writerOf(found.id());
-    long end = -1;
-    if (found.state() instanceof SegmentState.Sealed sealed && file != null && file.isSealed()) {
-      end = sealed.endOffset();
-    } else if (copy != null) {
-      end = copy.core.readableEnd();
-    } else if (file != null && own != null) {
-      end = Math.min(own.core.highWatermark(), file.syncedEnd());
-    }
-    if (file != null && offset < end) {
-      serve(description, file, file.isSealed(), offset, end, onAnswer);
-      return;
-    }
-    WriterShell writer = writers.get(pid);
-    if (writer != null && writer.isLive() && writer.record.id().equals(partition.last().id())) {
-      writer.askLeadership(
-          highWatermark ->
-              onAnswer.accept(
-                  highWatermark < 0
-                      ? new ReadAnswer.NotHere()
-                      : offset > highWatermark
-                          ? new ReadAnswer.OutOfRange(partition.logStartOffset())
-                          : new ReadAnswer.Nothing()));
-    } else {
-      onAnswer.accept(end < 0 ? new ReadAnswer.NotHere() : new ReadAnswer.Nothing());
-    }
-  }
-
-  private void serve(
-      SegmentDescription segment,
-      ReplicaFile file,
-      boolean isSealed,
-      long offset,
-      long end,
-      Consumer<ReadAnswer> onAnswer) {
-    List<StoredBatch> batches = new ArrayList<>();
-    for (StoredBatch batch : file.batches) {
-      if (batch.endOffset() > offset && batch.endOffset() <= end && batches.size() < 4) {
-        if (file.bad.contains(batch.baseOffset())) {
-          world.count(ClusterFault.READ_OF_DAMAGED);
-          break;
-        }
-        batches.add(batch);
-      }
-    }
-    if (isSealed) {
-      world.count(ClusterFault.READ_OF_SEALED);
-    } else if (segment.writer().equals(writerId())) {
-      world.count(ClusterFault.READ_FROM_WRITER);
-    } else {
-      world.count(ClusterFault.READ_FROM_FOLLOWER);
-    }
-    if (!isSealed && !batches.isEmpty() && !isRecoverable(segment)) {
-      history.outcome(ClusterOutcome.READ_WITHOUT_A_RECOVERY_QUORUM);
-    }
-    batches.forEach(batch -> history.trace.served(id, segment.id(), batch.endOffset()));
-    onAnswer.accept(
-        batches.isEmpty() ? new ReadAnswer.NotHere() : new ReadAnswer.Batches(segment, batches));
-  }
-
-  /// Whether so many copies are up that a seal can find the end of a segment.
-  boolean isRecoverable(SegmentDescription segment) {
-    long up =
-        segment.replicas().stream()
-            .filter(
-                replica -> {
-                  SimulatedHost node = nodes.get(replica.node().value() - 1);
-                  return node.isUp && node.replica().equals(replica);
-                })
-            .count();
-    return up >= segment.replicas().size() - segment.ackQuorum() + 1;
-  }
 
   // ---- planning
 
@@ -1283,7 +672,7 @@ final class SimulatedHost implements ClusterStore.Listener {
     ticks++;
     long now = world.nowNanos();
     isMetadataAnswering = !log.isAway();
-    List.copyOf(writers.values()).forEach(writer -> writer.tick(now));
+    List.copyOf(writing.writers.values()).forEach(writer -> writer.tick(now));
     boolean isPlanDue = ticks % PLAN_EVERY_TICKS == 0;
     if (seals != null) {
       if (isPlanDue) {

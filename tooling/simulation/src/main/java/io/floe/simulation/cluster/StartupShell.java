@@ -72,7 +72,8 @@ final class StartupShell implements NodeStartup.Effects {
 
   private void catchUp() {
     String clusterId = log.firstIndex() == 0 ? CLUSTER_ID : log.newest().clusterId();
-    node.readMetadata(() -> core.recovered(node.metadata(), clusterId, store()), this::catchUp);
+    node.metadataClient.readMetadata(
+        () -> core.recovered(node.metadata(), clusterId, store()), this::catchUp);
   }
 
   private NodeStartup.Store store() {
@@ -106,7 +107,7 @@ final class StartupShell implements NodeStartup.Effects {
   }
 
   private void submit(Supplier<Decision> entry) {
-    node.propose(
+    node.metadataClient.propose(
         entry,
         decision -> {
           if (decision == null) {

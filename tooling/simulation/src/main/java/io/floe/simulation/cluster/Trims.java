@@ -35,7 +35,7 @@ final class Trims {
       open = new OpenFact(written.id(), false, StoredProducers.of(writer.core.encodeProducers()));
     }
     TrimItem item = new TrimItem(id, -1, target.applyAsLong(begin, end), open);
-    node.submit(
+    node.metadataClient.submit(
         new MetadataCommand.TrimPartitions(List.of(item)),
         decision -> {
           if (decision instanceof Decision.Refused) {

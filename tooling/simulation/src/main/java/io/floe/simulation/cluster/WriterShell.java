@@ -1,11 +1,7 @@
 package io.floe.simulation.cluster;
 
-import io.floe.consensus.metadata.core.Decision;
-import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.Refusal;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.AppendRefusal;
-import io.floe.consensus.replication.core.FollowerEffects;
 import io.floe.consensus.replication.core.FollowerEvent;
 import io.floe.consensus.replication.core.FollowerSender;
 import io.floe.consensus.replication.core.FollowerSettings;
@@ -18,7 +14,6 @@ import io.floe.consensus.replication.core.lifecycle.DiskStallDetector;
 import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
 import io.floe.consensus.replication.core.lifecycle.ReplicaExchange;
 import io.floe.consensus.replication.core.lifecycle.RollCoordinator;
-import io.floe.consensus.replication.core.lifecycle.RollEffects;
 import io.floe.consensus.replication.core.lifecycle.RollLimits;
 import io.floe.consensus.replication.core.lifecycle.RollPolicy;
 import io.floe.consensus.replication.core.lifecycle.WriterAuthority;
@@ -26,7 +21,6 @@ import io.floe.consensus.replication.core.lifecycle.WriterEventQueue;
 import io.floe.consensus.replication.core.lifecycle.WriterHost;
 import io.floe.consensus.replication.core.lifecycle.WriterRules;
 import io.floe.consensus.replication.message.ReplicationMessage;
-import io.floe.consensus.replication.message.ReplicationMessage.Append;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -34,7 +28,6 @@ import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.BatchKind;
 import io.floe.model.metadata.PartitionRecord;
-import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.simulation.World;
 import io.floe.simulation.cluster.ClusterNetwork.Payload;
@@ -70,22 +63,22 @@ final class WriterShell implements WriterEffects {
   private static final PartitionSettings ROTATED =
       new PartitionSettings(3_000, 200, 20, true, false);
 
-  private final SimulatedHost node;
-  private final World<ClusterFault> world;
+  final SimulatedHost node;
+  final World<ClusterFault> world;
   final PartitionId partition;
   final SegmentRecord record;
   final SegmentDescription segment;
   WriterCore core;
-  private WriterEventQueue events;
-  private RollCoordinator rolls;
+  WriterEventQueue events;
+  RollCoordinator rolls;
   private AppendQueue<Arrival> appends;
   private final PartitionSettings settings;
   private final WriterRules rules;
   private final DiskStallDetector diskStall;
-  private final WriterAuthority authority;
+  final WriterAuthority authority;
   private final WriterChecks checks;
   private final @Nullable WriterTransactions transactions;
-  private final Map<Integer, Sender> senders = new TreeMap<>();
+  private final Map<Integer, FollowerShell> senders = new TreeMap<>();
   private final Map<Long, Arrival> requests = new TreeMap<>();
 
   /// Tokens of requests that were written while the metadata did not answer.
@@ -93,20 +86,21 @@ final class WriterShell implements WriterEffects {
 
   private final Map<Long, Consumer<Long>> leaderships = new TreeMap<>();
   final List<SimulatedHost.Request> handedOver = new ArrayList<>();
-  private final ReplicaFile file;
+  final ReplicaFile file;
   private final int ownReplica;
+
   private long nextToken = 1;
 
   private long arrivals;
-  private long ageTimer;
+  long ageTimer;
   private long outcomeTimer;
-  private String rollReason = "";
+  String rollReason = "";
 
   /// Whether a roll was due while the metadata did not answer.
   private boolean isRollLate;
 
   /// Whether the present roll began all the same. Another outage may begin while it drains.
-  private boolean hasRollBegunWhileAway;
+  boolean hasRollBegunWhileAway;
 
   private @Nullable Runnable onEnded;
 
@@ -115,118 +109,6 @@ final class WriterShell implements WriterEffects {
 
   /// A request with its number in the order of arrival.
   private record Arrival(long number, SimulatedHost.Request request) {}
-
-  /// One follower.
-  private final class Sender implements FollowerEffects {
-    private final int index;
-    private final ReplicaId follower;
-    private final FollowerSender core;
-
-    /// What it had acked before it rejoined with less; -1 when it did not.
-    private long endBeforeRejoining = -1;
-
-    private Sender(int index) {
-      this.index = index;
-      follower = segment.replicas().get(index);
-      core = new FollowerSender(segment.id(), segment.baseOffset(), follower, FOLLOWERS);
-    }
-
-    private void step(FollowerEvent event) {
-      core.step(event, this);
-    }
-
-    @Override
-    public void send(long fromOffset, int maxBytes) {
-      node.later(() -> offer(fromOffset, maxBytes));
-    }
-
-    private void offer(long fromOffset, int maxBytes) {
-      if (world.strikes(80)) {
-        world.count(ClusterFault.CHANNEL_FULL);
-        step(new FollowerEvent.NotSent());
-        world.soon(
-            5 * World.MILLISECOND, node.inThisLife(() -> step(new FollowerEvent.Writable())));
-        return;
-      }
-      if (node.store().file(segment.id()) == null) {
-        // A node that lags behind the metadata hears of the deletion with this on the way.
-        step(new FollowerEvent.NotSent());
-        return;
-      }
-      int first = file.countTo(fromOffset);
-      List<StoredBatch> batches = new ArrayList<>();
-      int bytes = 0;
-      for (StoredBatch batch : file.batches.subList(first, file.batches.size())) {
-        if (!batches.isEmpty() && bytes + batch.info().sizeBytes() > maxBytes) {
-          break;
-        }
-        batches.add(batch);
-        bytes += batch.info().sizeBytes();
-      }
-      if (batches.isEmpty() || file.endOf(first) != fromOffset) {
-        step(new FollowerEvent.NotSent());
-        return;
-      }
-      long next = batches.getLast().endOffset();
-      node.send(
-          follower.node().value(),
-          new Append(
-              segment.id(),
-              segment.epoch(),
-              fromOffset,
-              next,
-              file.digestOf(first),
-              file.digestOf(first + batches.size()),
-              WriterShell.this.core.highWatermark()),
-          new Payload(batches, null));
-      step(new FollowerEvent.Sent(fromOffset, next, bytes));
-    }
-
-    @Override
-    public void askStatus() {
-      node.send(
-          follower.node().value(),
-          new ReplicationMessage.AskStatus(segment.id(), segment.epoch()),
-          Payload.NONE);
-    }
-
-    @Override
-    public void sendHighWatermark(long highWatermark) {
-      node.send(
-          follower.node().value(),
-          new ReplicationMessage.HighWatermarks(
-              List.of(new ReplicationMessage.HighWatermark(segment.id(), highWatermark))),
-          Payload.NONE);
-    }
-
-    @Override
-    public void durableEnd(long endOffset) {
-      tell(new WriterEvent.DurableEnd(segment.id(), index, endOffset));
-    }
-
-    @Override
-    public void rejoined(long endOffset, long doubtEnd) {
-      tell(new WriterEvent.ReplicaRejoined(segment.id(), index, endOffset, doubtEnd));
-    }
-
-    @Override
-    public void fenced(long attempt) {
-      tell(new WriterEvent.FencedBy(segment.id(), index, attempt));
-    }
-
-    @Override
-    public void lagging(boolean isLagging) {
-      if (isLagging) {
-        world.count(ClusterFault.LAGGARD);
-      }
-      tell(new WriterEvent.Lagging(segment.id(), index, isLagging));
-    }
-
-    private void tell(WriterEvent event) {
-      rolls.followerReported(event);
-      node.later(() -> WriterShell.this.step(event));
-    }
-  }
 
   WriterShell(SimulatedHost node, PartitionId partition, SegmentRecord record, WriterCore core) {
     this.node = node;
@@ -238,7 +120,7 @@ final class WriterShell implements WriterEffects {
     ownReplica = record.replicas().indexOf(node.replica());
     for (int i = 0; i < record.replicas().size(); i++) {
       if (i != ownReplica) {
-        senders.put(i, new Sender(i));
+        senders.put(i, new FollowerShell(this, i));
       }
     }
     boolean mayRotate = node.compaction == null || node.compaction.rotatesWriters;
@@ -258,7 +140,7 @@ final class WriterShell implements WriterEffects {
     core = started;
     events = new WriterEventQueue(core, this);
     RollPolicy policy = new RollPolicy(settings, LIMITS, rules);
-    rolls = new RollCoordinator(partition, core, policy, rules, new Host(), new Rolls());
+    rolls = new RollCoordinator(partition, core, policy, rules, new Host(), new RollShell(this));
     appends = new AppendQueue<>(rolls, rules, new Admission());
   }
 
@@ -297,7 +179,7 @@ final class WriterShell implements WriterEffects {
   }
 
   /// Wraps a callback as an event of this writer, which the end of the writer or process drops.
-  private Runnable event(Runnable action) {
+  Runnable event(Runnable action) {
     return node.inThisLife(
         () -> {
           if (isLive()) {
@@ -317,7 +199,7 @@ final class WriterShell implements WriterEffects {
   }
 
   /// The writer had proposed a roll, and was told that its segment is being sealed.
-  private void countRace() {
+  void countRace() {
     world.count(ClusterFault.ROLL_RACED_A_SEAL);
     if (core.state() == WriterState.RESIGNED) {
       node.history.outcome(ClusterOutcome.ROLL_GAVE_WAY_TO_A_SEAL);
@@ -387,7 +269,7 @@ final class WriterShell implements WriterEffects {
   }
 
   void session(int peer, boolean isOpen) {
-    for (Sender sender : senders.values()) {
+    for (FollowerShell sender : senders.values()) {
       if (sender.follower.node().value() == peer) {
         sender.step(isOpen ? new FollowerEvent.SessionOpened() : new FollowerEvent.SessionClosed());
       }
@@ -398,7 +280,7 @@ final class WriterShell implements WriterEffects {
     if (!isLive()) {
       return;
     }
-    for (Sender sender : senders.values()) {
+    for (FollowerShell sender : senders.values()) {
       if (sender.follower.node().value() == peer) {
         long before = sender.core.ackedEnd();
         sender.step(event);
@@ -415,7 +297,7 @@ final class WriterShell implements WriterEffects {
   }
 
   void leadershipAnswered(int peer, ReplicationMessage.LeadershipReply reply) {
-    for (Sender sender : senders.values()) {
+    for (FollowerShell sender : senders.values()) {
       if (sender.follower.node().value() == peer
           && sender.follower.incarnation().equals(reply.store())) {
         if (reply.nonce() < 0) {
@@ -549,112 +431,6 @@ final class WriterShell implements WriterEffects {
     }
   }
 
-  private final class Rolls implements RollEffects {
-    @Override
-    public void step(WriterEvent event) {
-      WriterState before = core.state();
-      events.step(event);
-      switch (event) {
-        case WriterEvent.RollRequested roll when core.state() != before -> {
-          world.count(ClusterFault.ROLL);
-          rollReason = roll.reason();
-          hasRollBegunWhileAway = node.isMetadataAway();
-        }
-        case WriterEvent.MetadataAnswers _
-            when before == WriterState.DRAINING && core.state() == WriterState.OPEN -> {
-          world.count(ClusterFault.ROLL_CALLED_OFF);
-          rollReason = "";
-        }
-        case WriterEvent.RollRefused _ -> world.count(ClusterFault.ROLL_REFUSED);
-        default -> {}
-      }
-    }
-
-    @Override
-    public void startAgeTimer(long delayNanos) {
-      long timer = ++ageTimer;
-      world.after(
-          delayNanos,
-          event(
-              () -> {
-                if (timer == ageTimer) {
-                  rolls.ageTimerExpired(world.nowNanos());
-                }
-              }));
-    }
-
-    @Override
-    public void syncSegment() {
-      node.store().settle(file, event(() -> rolls.segmentSynced()));
-    }
-
-    @Override
-    public void announceNextWriter(@Nullable NodeId next) {
-      authority.handingOver(next);
-    }
-
-    @Override
-    public void propose(MetadataCommand.SealAndOpen command) {
-      node.submit(command, this::answered);
-    }
-
-    /// A node applies an entry before its proposer gets the answer.
-    private void answered(@Nullable Decision decision) {
-      switch (decision) {
-        case null -> event(this::timedOut).run();
-        case Decision.Refused refused -> event(() -> refusedBy(refused.refusal())).run();
-        case Decision.Accepted accepted ->
-            node.readMetadata(
-                event(() -> rolls.proposalAnswered(accepted.events(), null)),
-                event(this::timedOut));
-      }
-    }
-
-    private void refusedBy(Refusal refusal) {
-      rolls.proposalAnswered(List.of(), refusal);
-      if (refusal.reason() == Refusal.Reason.CONFLICT) {
-        countRace();
-      }
-    }
-
-    private void timedOut() {
-      world.count(ClusterFault.ROLL_OUTCOME_UNKNOWN);
-      if (node.bug == ClusterBug.APPEND_AFTER_A_PROPOSED_ROLL) {
-        resume(node.resumed(record, core.endOffset(), core.encodeProducers()));
-      } else {
-        rolls.proposalAnswered(List.of(), null);
-      }
-    }
-
-    @Override
-    public void sealed(SegmentRecord next) {
-      node.later(() -> node.finish(segment.id(), next.baseOffset()));
-      boolean hasMoved = !next.writer().equals(record.writer());
-      if (hasMoved) {
-        world.count(ClusterFault.ROLL_MOVED);
-      }
-      switch (rollReason) {
-        case "SIZE" -> world.count(ClusterFault.ROLLED_BY_SIZE);
-        case "RECORDS" -> world.count(ClusterFault.ROLLED_BY_RECORDS);
-        case "AGE" -> world.count(ClusterFault.ROLLED_BY_AGE);
-        default -> {}
-      }
-      if (hasMoved && rollReason.equals(RollPolicy.Reason.DISK_FULL.name())) {
-        world.count(ClusterFault.LEFT_A_FULL_DISK);
-      }
-    }
-
-    @Override
-    public void deprioritize(ReplicaId replica, boolean isExcluded) {
-      node.livenessView().spare(List.of(replica), isExcluded ? List.of(replica) : List.of());
-    }
-
-    @Override
-    public void resigning(List<ReplicaId> idle) {
-      world.count(ClusterFault.WRITER_RESIGNED);
-    }
-  }
-
   @Override
   public WriterTransactions transactions() {
     return Objects.requireNonNull(transactions);
@@ -690,7 +466,7 @@ final class WriterShell implements WriterEffects {
     }
     StoredBatch batch = new StoredBatch(request.content(), request.batch(), baseOffset, epoch);
     node.history.assigned(segment, node.writerId(), batch);
-    node.checkHeardOf(segment);
+    node.writing.checkHeardOf(segment);
     node.store().append(file, batch);
     if (transactions != null) {
       transactions.written(batch);
@@ -725,7 +501,7 @@ final class WriterShell implements WriterEffects {
       request.onAnswer().accept(new SimulatedHost.Answer.Acked(baseOffset)); // It was not written.
     } else if (baseOffset == WriterEffects.FORGOTTEN_OFFSET) {
       world.count(ClusterFault.ANSWERED_WITHOUT_OFFSET);
-      ack(request, node.history.placeOf(segment, request.content()));
+      ack(request, node.history.clients.placeOf(segment, request.content()));
     } else {
       ack(request, baseOffset);
     }
@@ -733,7 +509,7 @@ final class WriterShell implements WriterEffects {
 
   private void ack(SimulatedHost.Request request, long baseOffset) {
     BatchInfo batch = request.batch();
-    node.history.acked(segment, request.content(), baseOffset, batch.recordCount());
+    node.history.clients.acked(segment, request.content(), baseOffset, batch.recordCount());
     request.onAnswer().accept(new SimulatedHost.Answer.Acked(baseOffset));
   }
 
@@ -752,7 +528,7 @@ final class WriterShell implements WriterEffects {
   public void unknown(long token) {
     world.count(ClusterFault.APPEND_UNKNOWN);
     SimulatedHost.Request request = take(token);
-    node.history.unknown(segment, request.content());
+    node.history.clients.unknown(segment, request.content());
     request.onAnswer().accept(new SimulatedHost.Answer.Unknown());
   }
 
@@ -768,7 +544,7 @@ final class WriterShell implements WriterEffects {
 
   @Override
   public void checkLeadership(long nonce) {
-    for (Sender sender : senders.values()) {
+    for (FollowerShell sender : senders.values()) {
       node.send(
           sender.follower.node().value(),
           new ReplicationMessage.LeadershipCheck(segment.id(), segment.epoch(), nonce),
@@ -821,7 +597,7 @@ final class WriterShell implements WriterEffects {
           SimulatedHost.changed(
               record, new SegmentId(node.metadata().nextSegmentId()), core.endOffset());
       step(new WriterEvent.NextOpened(guess.id()));
-      node.beginWriting(partition, guess);
+      node.writing.beginWriting(partition, guess);
     }
   }
 

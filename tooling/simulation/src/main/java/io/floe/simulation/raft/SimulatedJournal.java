@@ -60,10 +60,6 @@ final class SimulatedJournal {
     synced = new DurableState();
   }
 
-  void format(List<DurableEvent> events) {
-    keep(events);
-  }
-
   void slowDown(long nanos) {
     slowUntilNanos = world.nowNanos() + nanos;
   }

@@ -61,7 +61,7 @@ class ClusterHistoryTest {
     for (MetadataEvent event : ((Decision.Accepted) decision).events()) {
       MetadataState before = metadata;
       metadata = MetadataMachine.apply(before, event);
-      history.metadataChanged(event, before, metadata, List.of());
+      history.entries.metadataChanged(event, before, metadata, List.of());
     }
   }
 
