@@ -11,6 +11,19 @@ import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.simulation.World;
+import io.floe.simulation.cluster.bug.ClusterBug;
+import io.floe.simulation.cluster.bug.CompactionBug;
+import io.floe.simulation.cluster.bug.WriterBug;
+import io.floe.simulation.cluster.client.ClusterConsumer;
+import io.floe.simulation.cluster.client.ClusterProducer;
+import io.floe.simulation.cluster.compaction.ClusterCompaction;
+import io.floe.simulation.cluster.compaction.CompactionCase;
+import io.floe.simulation.cluster.history.ClusterHistory;
+import io.floe.simulation.cluster.history.SegmentTraceWriter;
+import io.floe.simulation.cluster.host.ClusterNetwork;
+import io.floe.simulation.cluster.host.MetadataLog;
+import io.floe.simulation.cluster.host.SimulatedHost;
+import io.floe.simulation.cluster.transaction.ClusterTransactions;
 import io.floe.simulation.transaction.TransactionBug;
 import io.floe.simulation.transaction.TransactionCase;
 import java.util.ArrayList;
@@ -31,22 +44,22 @@ public final class ClusterSimulation {
   private static final int PRODUCERS_OF_A_PARTITION = 2;
   private static final int RACKS = 2;
 
-  static final TopicId TOPIC = new TopicId(new UUID(1, 1));
+  public static final TopicId TOPIC = new TopicId(new UUID(1, 1));
 
   final Plan plan;
   final Reassigner reassigner;
   final LossBudget losses;
-  final World<ClusterFault> world;
-  final ClusterHistory history;
-  final List<SimulatedHost> nodes = new ArrayList<>();
+  public final World<ClusterFault> world;
+  public final ClusterHistory history;
+  public final List<SimulatedHost> nodes = new ArrayList<>();
   final List<ClusterProducer> producers = new ArrayList<>();
   final Map<PartitionId, ClusterConsumer> consumers = new TreeMap<>();
   final ClusterNetwork network;
   final @Nullable ClusterTransactions transactions;
-  final @Nullable ClusterCompaction compaction;
+  public final @Nullable ClusterCompaction compaction;
   final int partitionCount;
-  final MetadataLog log;
-  final int replicationFactor;
+  public final MetadataLog log;
+  public final int replicationFactor;
 
   /// How rare faults are in this run: some clusters get work done, others hardly.
   final int mildness;
@@ -146,7 +159,7 @@ public final class ClusterSimulation {
       Map<TransactionCase, Long> transactionCases,
       Map<CompactionCase, Long> compactionCases) {}
 
-  ClusterSimulation(
+  public ClusterSimulation(
       Plan plan, @Nullable Consumer<String> story, @Nullable Consumer<String> traceLines) {
     this.plan = plan;
     replicationFactor =
@@ -220,7 +233,7 @@ public final class ClusterSimulation {
     return finish();
   }
 
-  void runWithFaults(int steps) {
+  public void runWithFaults(int steps) {
     long lastStep = world.steps() + steps;
     while (world.steps() < lastStep) {
       step();
@@ -231,7 +244,7 @@ public final class ClusterSimulation {
   /// Continues from the metadata that a recovery has made. All nodes must be down.
   ///
   /// @param tables the producer state at the base of each partition's last segment
-  void recovered(MetadataState state, Map<PartitionId, byte[]> tables) {
+  public void recovered(MetadataState state, Map<PartitionId, byte[]> tables) {
     isRecovered = true;
     log.restartFrom(state);
     history.recovered(state, tables);
@@ -242,7 +255,7 @@ public final class ClusterSimulation {
   }
 
   /// Ends the faults, waits until the cluster is whole, and checks it.
-  Report finish() {
+  public Report finish() {
     faults.heal();
     convergence.settle();
     partitions().forEach(history::checkLog);
@@ -263,7 +276,7 @@ public final class ClusterSimulation {
         compaction == null ? Map.of() : compaction.history.cases());
   }
 
-  void found() {
+  public void found() {
     nodes.forEach(SimulatedHost::start);
     while (!nodes.stream().allMatch(SimulatedHost::isServing)) {
       step();
@@ -301,7 +314,7 @@ public final class ClusterSimulation {
     }
   }
 
-  void addClients(PartitionId partition) {
+  public void addClients(PartitionId partition) {
     // With fewer appends, the same steps span more passes.
     int count = compaction == null ? PRODUCERS_OF_A_PARTITION : 1;
     for (int i = 0; i < count; i++) {
@@ -316,7 +329,7 @@ public final class ClusterSimulation {
     consumers.put(partition, new ClusterConsumer(world, history, nodes, partition));
   }
 
-  void must(MetadataCommand command) {
+  public void must(MetadataCommand command) {
     if (!(log.run(command) instanceof Decision.Accepted)) {
       throw new IllegalStateException("refused: " + command);
     }

@@ -9,6 +9,11 @@ import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.simulation.cluster.disk.ClusterStore;
+import io.floe.simulation.cluster.disk.ReplicaFile;
+import io.floe.simulation.cluster.history.ClusterHistory;
+import io.floe.simulation.cluster.host.MetadataLog;
+import io.floe.simulation.cluster.host.SimulatedHost;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -11,6 +11,7 @@ import io.floe.model.metadata.ReplicationThrottle;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.simulation.World;
+import io.floe.simulation.cluster.host.MetadataLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

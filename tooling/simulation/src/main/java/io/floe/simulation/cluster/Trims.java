@@ -8,15 +8,19 @@ import io.floe.model.PartitionId;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.StoredProducers;
+import io.floe.simulation.cluster.host.SimulatedHost;
+import io.floe.simulation.cluster.writer.WriterShell;
 import java.util.List;
 import java.util.function.LongBinaryOperator;
 
 /// Deletes records from the front of a log, on the word of a node that believes it is the writer.
-final class Trims {
+public final class Trims {
   private Trims() {}
 
+  /// Asks for a trim of one partition.
+  ///
   /// @param target gives the new log start, from the present one and the high watermark
-  static void request(SimulatedHost node, PartitionId id, LongBinaryOperator target) {
+  public static void request(SimulatedHost node, PartitionId id, LongBinaryOperator target) {
     WriterShell writer = node.writer(id);
     PartitionRecord partition = node.metadata().partition(id);
     if (writer == null || partition == null) {

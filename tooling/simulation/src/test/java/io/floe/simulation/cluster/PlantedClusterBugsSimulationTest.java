@@ -3,6 +3,7 @@ package io.floe.simulation.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.consensus.BrokenInvariant;
+import io.floe.simulation.cluster.bug.ClusterBug;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;

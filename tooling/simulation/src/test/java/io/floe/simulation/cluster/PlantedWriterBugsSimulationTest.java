@@ -3,6 +3,7 @@ package io.floe.simulation.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.consensus.BrokenInvariant;
+import io.floe.simulation.cluster.bug.WriterBug;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 

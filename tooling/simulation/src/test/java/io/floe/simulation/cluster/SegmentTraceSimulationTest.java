@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.floe.consensus.BrokenInvariant;
+import io.floe.simulation.cluster.bug.ClusterBug;
 import io.floe.spec.RaftTraceCheck;
 import io.floe.spec.SegmentTraceCheck;
 import java.util.ArrayList;

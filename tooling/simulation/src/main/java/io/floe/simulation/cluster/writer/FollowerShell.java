@@ -1,0 +1,136 @@
+package io.floe.simulation.cluster.writer;
+
+import io.floe.consensus.replication.core.FollowerEffects;
+import io.floe.consensus.replication.core.FollowerEvent;
+import io.floe.consensus.replication.core.FollowerSender;
+import io.floe.consensus.replication.core.WriterEvent;
+import io.floe.consensus.replication.message.ReplicationMessage;
+import io.floe.consensus.replication.message.ReplicationMessage.Append;
+import io.floe.consensus.replication.message.SegmentDescription;
+import io.floe.model.metadata.ReplicaId;
+import io.floe.simulation.World;
+import io.floe.simulation.cluster.ClusterFault;
+import io.floe.simulation.cluster.disk.StoredBatch;
+import io.floe.simulation.cluster.host.ClusterNetwork.Payload;
+import io.floe.simulation.cluster.host.SimulatedHost;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The simulator's shell of one [FollowerSender] of a [WriterShell].
+final class FollowerShell implements FollowerEffects {
+  private final WriterShell writer;
+  private final SimulatedHost node;
+  private final World<ClusterFault> world;
+  private final SegmentDescription segment;
+  final int index;
+  final ReplicaId follower;
+  final FollowerSender core;
+
+  /// What it had acked before it rejoined with less; -1 when it did not.
+  long endBeforeRejoining = -1;
+
+  FollowerShell(WriterShell writer, int index) {
+    this.writer = writer;
+    node = writer.node;
+    world = writer.world;
+    segment = writer.segment;
+    this.index = index;
+    follower = segment.replicas().get(index);
+    core = new FollowerSender(segment.id(), segment.baseOffset(), follower, WriterShell.FOLLOWERS);
+  }
+
+  void step(FollowerEvent event) {
+    core.step(event, this);
+  }
+
+  @Override
+  public void send(long fromOffset, int maxBytes) {
+    node.later(() -> offer(fromOffset, maxBytes));
+  }
+
+  private void offer(long fromOffset, int maxBytes) {
+    if (world.strikes(80)) {
+      world.count(ClusterFault.CHANNEL_FULL);
+      step(new FollowerEvent.NotSent());
+      world.soon(5 * World.MILLISECOND, node.inThisLife(() -> step(new FollowerEvent.Writable())));
+      return;
+    }
+    if (node.store().file(segment.id()) == null) {
+      // A node that lags behind the metadata hears of the deletion with this on the way.
+      step(new FollowerEvent.NotSent());
+      return;
+    }
+    int first = writer.file.countTo(fromOffset);
+    List<StoredBatch> batches = new ArrayList<>();
+    int bytes = 0;
+    for (StoredBatch batch : writer.file.batches.subList(first, writer.file.batches.size())) {
+      if (!batches.isEmpty() && bytes + batch.info().sizeBytes() > maxBytes) {
+        break;
+      }
+      batches.add(batch);
+      bytes += batch.info().sizeBytes();
+    }
+    if (batches.isEmpty() || writer.file.endOf(first) != fromOffset) {
+      step(new FollowerEvent.NotSent());
+      return;
+    }
+    long next = batches.getLast().endOffset();
+    node.send(
+        follower.node().value(),
+        new Append(
+            segment.id(),
+            segment.epoch(),
+            fromOffset,
+            next,
+            writer.file.digestOf(first),
+            writer.file.digestOf(first + batches.size()),
+            writer.core.highWatermark()),
+        new Payload(batches, null));
+    step(new FollowerEvent.Sent(fromOffset, next, bytes));
+  }
+
+  @Override
+  public void askStatus() {
+    node.send(
+        follower.node().value(),
+        new ReplicationMessage.AskStatus(segment.id(), segment.epoch()),
+        Payload.NONE);
+  }
+
+  @Override
+  public void sendHighWatermark(long highWatermark) {
+    node.send(
+        follower.node().value(),
+        new ReplicationMessage.HighWatermarks(
+            List.of(new ReplicationMessage.HighWatermark(segment.id(), highWatermark))),
+        Payload.NONE);
+  }
+
+  @Override
+  public void durableEnd(long endOffset) {
+    tell(new WriterEvent.DurableEnd(segment.id(), index, endOffset));
+  }
+
+  @Override
+  public void rejoined(long endOffset, long doubtEnd) {
+    tell(new WriterEvent.ReplicaRejoined(segment.id(), index, endOffset, doubtEnd));
+  }
+
+  @Override
+  public void fenced(long attempt) {
+    tell(new WriterEvent.FencedBy(segment.id(), index, attempt));
+  }
+
+  @Override
+  public void lagging(boolean isLagging) {
+    if (isLagging) {
+      world.count(ClusterFault.LAGGARD);
+    }
+    tell(new WriterEvent.Lagging(segment.id(), index, isLagging));
+  }
+
+  private void tell(WriterEvent event) {
+    writer.rolls.followerReported(event);
+    node.later(() -> writer.step(event));
+  }
+}
