@@ -9,6 +9,7 @@ import io.floe.actors.node.FreePorts;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ConsumeOptions;
 import io.floe.adminclient.GroupDescription.Progress;
+import io.floe.adminclient.GroupReset;
 import io.floe.adminclient.ProduceOptions;
 import io.floe.adminclient.RemoteHeader;
 import io.floe.adminclient.RemoteProducer;
@@ -285,6 +286,36 @@ final class TypedCommandsTest {
     assertThat(log.groups().describe("g").progress())
         .extracting(Progress::partition, Progress::committed, Progress::lagRecords)
         .containsExactly(tuple(0, 0L, 0L), tuple(1, -1L, 1L));
+  }
+
+  @Test
+  void resetsToTheNearestOffsetOfTheLogAsHttpDoes() {
+    log.topics().create("near", 2, 1, Map.of());
+    try (RemoteProducer producer = log.producer(ProduceOptions.defaults())) {
+      for (int partition : List.of(0, 1, 1, 1)) {
+        producer.send("near", partition, null, new byte[1], List.of(), -1).join();
+      }
+    }
+
+    assertThat(
+            log.groups().reset("near", "near", Set.of(), new ConsumeOptions.Start.Offset(2), false))
+        .extracting(GroupReset::after)
+        .containsExactly(1L, 2L);
+    assertThat(log.groups().describe("near").progress())
+        .extracting(Progress::committed)
+        .containsExactly(1L, 2L);
+  }
+
+  @Test
+  @Tag("full")
+  void warnsOfAResetToAnOffsetOutsideTheLog() throws Exception {
+    log.topics().create("far", 1, 1, Map.of());
+
+    Result result = shell("floe group reset far --topic far --to 7 --json -b $NODE");
+
+    assertThat(result.exitCode()).isZero();
+    assertThat(result.out()).contains("\"after\":0");
+    assertThat(result.err()).contains("warning: offset 7 is outside far-0; using its end, 0");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.floe.cli.group;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.floe.adminclient.ClusterConnection;
+import io.floe.adminclient.ConsumeOptions.Start;
 import io.floe.adminclient.GroupDescription;
 import io.floe.adminclient.GroupReset;
 import io.floe.adminclient.GroupSummary;
@@ -246,6 +247,7 @@ public final class GroupCommand implements Runnable {
         "  floe group reset billing --topic orders --to 2h      # two hours ago",
         "  floe group reset billing --topic orders --partition 2 --to 1500",
         "",
+        "An offset outside the log becomes the log's start or end, with a warning.",
         "A group that does not exist is created.",
       })
   static final class Reset implements Runnable {
@@ -286,6 +288,7 @@ public final class GroupCommand implements Runnable {
           StandardOutput out = StandardOutput.open()) {
         List<GroupReset> resets =
             log.groups().reset(group, topic, partitions, to.start(), isDryRun);
+        resets.forEach(this::warnIfOutside);
         if (isJson) {
           resets.forEach(reset -> json(out, reset));
           return;
@@ -302,6 +305,20 @@ public final class GroupCommand implements Runnable {
         if (isDryRun) {
           out.line("nothing was changed (--dry-run)");
         }
+      }
+    }
+
+    private void warnIfOutside(GroupReset reset) {
+      if (to.start() instanceof Start.Offset(long asked) && asked != reset.after()) {
+        Terminal.standardError()
+            .warn(
+                "offset %d is outside %s-%d; using its %s, %d"
+                    .formatted(
+                        asked,
+                        reset.topic(),
+                        reset.partition(),
+                        asked < reset.after() ? "start" : "end",
+                        reset.after()));
       }
     }
 

@@ -2,6 +2,7 @@ package io.floe.adminclient;
 
 import io.floe.adminclient.ConsumeOptions.Start;
 import io.floe.adminclient.RemoteException.Kind;
+import io.floe.api.group.OffsetReset;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -12,7 +13,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
@@ -251,7 +251,8 @@ public final class GroupAdmin {
     return offsets;
   }
 
-  /// Moves the committed offsets of a group without members.
+  /// Moves the committed offsets of a group without members. An offset outside the log becomes the
+  /// log's start or end.
   ///
   /// @param partitions of the topic; empty for all
   /// @param isDryRun whether only to say what would be done
@@ -261,48 +262,29 @@ public final class GroupAdmin {
     String action = "reset group " + group;
     List<TopicPartition> wanted = partitions(action, topic, partitions);
     Map<TopicPartition, Long> starts = offsets(action, wanted, OffsetSpec.earliest());
-    Map<TopicPartition, Long> ends = offsets(action, wanted, OffsetSpec.latest());
-    Function<TopicPartition, Long> target =
+    OffsetReset.Target target =
         switch (to) {
-          case Start.Earliest ignored ->
-              partition -> RemoteFailures.present(action, starts.get(partition));
-          case Start.Latest ignored ->
-              partition -> RemoteFailures.present(action, ends.get(partition));
-          case Start.Offset(long offset) ->
-              partition -> {
-                long first = RemoteFailures.present(action, starts.get(partition));
-                long end = RemoteFailures.present(action, ends.get(partition));
-                if (offset < first || offset > end) {
-                  throw new RemoteException(
-                      action
-                          + ": offset "
-                          + offset
-                          + " of "
-                          + partition
-                          + " is not between "
-                          + first
-                          + " and "
-                          + end,
-                      Kind.OUT_OF_RANGE);
-                }
-                return offset;
-              };
-          case Start.Timestamp(long timestamp) -> {
-            Map<TopicPartition, Long> found =
-                offsets(action, wanted, OffsetSpec.forTimestamp(timestamp));
-            yield partition -> {
-              Long offset = found.get(partition);
-              return offset == null || offset < 0
-                  ? RemoteFailures.present(action, ends.get(partition))
-                  : offset;
-            };
-          }
+          case Start.Earliest _ -> new OffsetReset.Earliest();
+          case Start.Latest _ -> new OffsetReset.Latest();
+          case Start.Offset(long offset) -> new OffsetReset.Offset(offset);
+          case Start.Timestamp(long millis) -> new OffsetReset.Timestamp(millis);
         };
+    Map<TopicPartition, Long> found =
+        to instanceof Start.Timestamp(long millis)
+            ? offsets(action, wanted, OffsetSpec.forTimestamp(millis))
+            : Map.of();
+    // Read last, so that a record that the lookup has just found is not beyond the end.
+    Map<TopicPartition, Long> ends = offsets(action, wanted, OffsetSpec.latest());
     Map<TopicPartition, Long> before = committed(action, group);
     Map<TopicPartition, OffsetAndMetadata> after = new HashMap<>();
     List<GroupReset> resets = new ArrayList<>();
     for (TopicPartition partition : wanted) {
-      long offset = RemoteFailures.present(action, target.apply(partition));
+      long offset =
+          target.resolve(
+              before.getOrDefault(partition, 0L),
+              found.getOrDefault(partition, -1L),
+              RemoteFailures.present(action, starts.get(partition)),
+              RemoteFailures.present(action, ends.get(partition)));
       after.put(partition, new OffsetAndMetadata(offset));
       resets.add(
           new GroupReset(

@@ -104,12 +104,12 @@ final class ResetPlan {
           LogRange range = ranges.get(id(partition));
           Long before = before(partition);
           long position = before == null ? 0 : before;
-          Long wanted = range == null ? null : resolve(target, position, range);
-          if (range == null || wanted == null) {
+          Long found = range == null ? null : found(target, range);
+          if (range == null || found == null) {
             throw new GroupAdminException(
                 Reason.UNAVAILABLE, "the leader of " + partition + " did not give its offsets");
           }
-          long after = range.clamp(wanted);
+          long after = target.resolve(position, found, range.startOffset(), range.endOffset());
           changes.add(
               new OffsetChange(
                   partition, before, after, range.recordsFrom(position), range.recordsFrom(after)));
@@ -117,15 +117,11 @@ final class ResetPlan {
     return changes;
   }
 
-  private static @Nullable Long resolve(Target target, long committed, LogRange range) {
-    return switch (target) {
-      case OffsetReset.Timestamp(long millis) -> range.found().get(millis);
-      case OffsetReset.Earliest _ -> Long.valueOf(range.startOffset());
-      case OffsetReset.Latest _ -> Long.valueOf(range.endOffset());
-      case OffsetReset.Offset(long offset) -> Long.valueOf(offset);
-      case OffsetReset.Shift(long records) ->
-          Long.valueOf(committed + Math.min(records, Long.MAX_VALUE - committed));
-    };
+  /// The result of the target's lookup: -1 if it needs none, and null if the lookup failed.
+  private static @Nullable Long found(Target target, LogRange range) {
+    return target instanceof OffsetReset.Timestamp(long millis)
+        ? range.found().get(millis)
+        : Long.valueOf(-1);
   }
 
   private @Nullable Long before(GroupPartition partition) {
