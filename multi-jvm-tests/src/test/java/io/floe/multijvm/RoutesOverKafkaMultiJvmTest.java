@@ -10,10 +10,12 @@ import io.floe.cli.http.ApiClient;
 import io.floe.model.security.Acl;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.Resource;
+import io.floe.multijvm.Commands.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -97,5 +99,32 @@ final class RoutesOverKafkaMultiJvmTest {
       awaitAudit("access.jsonl", "User:alice", "\"kafka\"", "denial", "\"create\"");
       awaitAudit("changes.jsonl", "User:alice", "\"kafka\"", "127.0.0.1", "create-topic");
     }
+  }
+
+  @Test
+  void listsReassignmentsOnlyForAUserWhoMayDescribeTheCluster() throws Exception {
+    try (ClusterConnection admin = startNode()) {
+      Path alice = alice(PASSWORD);
+      Result refused = reassignments(alice.toString());
+      assertThat(refused.exitCode()).isOne();
+      assertThat(refused.out()).isEmpty();
+      assertThat(refused.err())
+          .contains("floe: permission denied", "User:alice", "describe this cluster");
+      assertThat(reassignments("").err()).contains("it uses TLS; give a client profile");
+
+      admin.acls().add(List.of(Acl.allow("User:alice", AclOperation.DESCRIBE, Resource.CLUSTER)));
+
+      assertThat(reassignments(alice.toString()).ok().out())
+          .isEqualTo("no reassignments are in progress\n");
+      assertThat(reassignments(alice.toString(), "--json").ok().out())
+          .isEqualTo("{\"items\":[],\"next\":null,\"total\":0}\n");
+    }
+  }
+
+  private Result reassignments(String profile, String... more) throws InterruptedException {
+    List<String> words = new ArrayList<>(List.of("cluster", "reassignments"));
+    words.addAll(List.of("--bootstrap", nodes.bootstrap(), "--profile", profile));
+    words.addAll(List.of(more));
+    return Commands.floe("", words.toArray(String[]::new));
   }
 }

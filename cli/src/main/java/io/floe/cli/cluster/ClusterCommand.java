@@ -31,6 +31,7 @@ import picocli.CommandLine.Spec;
       ClusterCommand.TransferLeader.class,
       ClusterCommand.Drain.class,
       RebalanceCommand.class,
+      ReassignmentsCommand.class,
       ForceSealCommand.class,
       UpgradeCommand.class,
       RecoverCommand.class,
@@ -47,7 +48,7 @@ public final class ClusterCommand implements Runnable {
       throw new ParameterException(
           spec.commandLine(),
           "expected a subcommand: status, upgrade, add-voter, remove-node, transfer-leader, drain, rebalance,"
-              + " force-seal or recover");
+              + " reassignments, force-seal or recover");
     }
   }
 

@@ -37,8 +37,6 @@ final class PlacementRoutes {
 
   record Assignment(int partition, List<Integer> replicas, boolean reassigning) {}
 
-  record Moving(String topic, int partition, List<Integer> adding, List<Integer> removing) {}
-
   static List<Route> all() {
     return List.of(
         Route.of(
@@ -78,12 +76,12 @@ final class PlacementRoutes {
   }
 
   private static ApiResponse reassignments(Call call) {
-    List<Moving> all = new ArrayList<>();
+    List<MovingPartition> all = new ArrayList<>();
     for (Reassignment each : Await.read(call.admin().reassignments(call.caller()))) {
       TopicRecord topic = call.metadata().topic(each.partition().topic());
       if (topic != null) {
         all.add(
-            new Moving(
+            new MovingPartition(
                 topic.name(),
                 each.partition().index(),
                 Values.ids(each.adding()),
