@@ -1,5 +1,8 @@
 package io.floe.client;
 
+import static io.floe.testsupport.Waits.eventually;
+import static io.floe.testsupport.Waits.failureOf;
+import static io.floe.testsupport.Waits.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
@@ -32,8 +35,8 @@ final class ClusterMemberTest {
     try (RemoteLog log =
         new RemoteLog(RemoteSettings.defaults("member"), none, Duration.ofMillis(10))) {
       // The second look shows that the result of the first one is recorded.
-      StreamFixture.eventually(() -> looks.get() > 1);
-      assertThat(StreamFixture.failureOf(log.refreshed(), IllegalStateException.class))
+      eventually(() -> looks.get() > 1);
+      assertThat(failureOf(log.refreshed(), IllegalStateException.class))
           .hasMessageContaining("--native off");
     }
   }
@@ -76,15 +79,15 @@ final class ClusterMemberTest {
         ConsumerSettings<String, String> settings =
             ConsumerSettings.create(application, log, Deserializer.string(), Deserializer.string());
         assertThat(
-                StreamFixture.values(
-                    StreamFixture.get(
-                        Consumer.plainSource(settings, Subscriptions.topics("orders"))
-                            .take(3)
-                            .runWith(Sink.seq(), application))))
+                get(
+                    Consumer.plainSource(settings, Subscriptions.topics("orders"))
+                        .take(3)
+                        .runWith(Sink.seq(), application)))
+            .extracting(ConsumerRecord::value)
             .containsExactly("a", "b", "c");
       } finally {
         application.terminate();
-        StreamFixture.get(application.getWhenTerminated());
+        get(application.getWhenTerminated());
       }
     }
   }

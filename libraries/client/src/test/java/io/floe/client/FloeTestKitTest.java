@@ -1,5 +1,7 @@
 package io.floe.client;
 
+import static io.floe.testsupport.Waits.failureOf;
+import static io.floe.testsupport.Waits.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -49,7 +51,7 @@ final class FloeTestKitTest {
             ProducerSettings.create(
                 kit.system(), remote, Serializer.string(), Json.serializer(Order.class));
         kit.createTopic("json", 3);
-        StreamFixture.get(
+        get(
             Source.range(0, 999)
                 .map(i -> ProducerRecord.of("json", "key" + i % 7, new Order("o" + i, i)))
                 .runWith(Producer.plainSink(out), kit.system()));
@@ -60,7 +62,7 @@ final class FloeTestKitTest {
                 Deserializer.string(),
                 Json.deserializer(new ObjectMapper(), Order.class));
         List<ConsumerRecord<String, Order>> read =
-            StreamFixture.get(
+            get(
                 Consumer.plainSource(in, Subscriptions.topics("json"))
                     .take(1_000)
                     .runWith(Sink.seq(), kit.system()));
@@ -90,7 +92,7 @@ final class FloeTestKitTest {
             ConsumerSettings.create(kit.system(), log, Deserializer.string(), Deserializer.string())
                 .withGroupId("g");
         GroupException failure =
-            StreamFixture.failureOf(
+            failureOf(
                 Consumer.committableSource(settings, Subscriptions.topics("orders"))
                     .runWith(Sink.ignore(), kit.system()),
                 GroupException.class);
@@ -126,7 +128,7 @@ final class FloeTestKitTest {
           ProducerSettings.create(kit.system(), remote, Serializer.bytes(), Serializer.bytes())
               .withBatchBytesMax(512 << 10);
       long began = System.nanoTime();
-      StreamFixture.get(
+      get(
           Source.range(1, records)
               .map(i -> ProducerRecord.<byte[], byte[]>of("large", value))
               .runWith(Producer.plainSink(out), kit.system()));
@@ -141,7 +143,7 @@ final class FloeTestKitTest {
                     kit.system(), kit.log(), Deserializer.bytes(), Deserializer.bytes());
         began = System.nanoTime();
         long bytes =
-            StreamFixture.get(
+            get(
                 Consumer.plainSource(settings, Subscriptions.topics("large"))
                     .take(records)
                     .runWith(

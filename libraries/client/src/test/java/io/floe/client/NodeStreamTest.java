@@ -1,5 +1,6 @@
 package io.floe.client;
 
+import static io.floe.testsupport.Waits.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.Test;
@@ -39,7 +41,7 @@ final class NodeStreamTest {
   }
 
   static void createTopic(FloeNode node, int partitions, Map<String, String> configs) {
-    StreamFixture.get(
+    get(
         node.log()
             .admin()
             .createTopic(
@@ -52,7 +54,7 @@ final class NodeStreamTest {
     ProducerSettings<String, String> settings =
         ProducerSettings.create(
             node.system(), node.log(), Serializer.string(), Serializer.string());
-    StreamFixture.get(
+    get(
         Source.range(from, to - 1)
             .map(
                 number ->
@@ -63,7 +65,7 @@ final class NodeStreamTest {
 
   private static List<ConsumerRecord<String, String>> read(
       FloeNode node, Subscription subscription, int count) {
-    return StreamFixture.get(
+    return get(
         Consumer.plainSource(
                 ConsumerSettings.create(
                     node.system(), node.log(), Deserializer.string(), Deserializer.string()),
@@ -78,14 +80,16 @@ final class NodeStreamTest {
     try (FloeNode node = start(dataDir, "")) {
       createTopic(node, 1, new TreeMap<>());
       write(node, 0, 5_000);
-      assertThat(StreamFixture.values(read(node, Subscriptions.topics(TOPIC), 5_000)))
-          .isEqualTo(StreamFixture.numbers(0, 5_000));
+      assertThat(read(node, Subscriptions.topics(TOPIC), 5_000))
+          .map(ConsumerRecord::value)
+          .isEqualTo(IntStream.range(0, 5_000).mapToObj(Integer::toString).toList());
     }
     try (FloeNode node = start(dataDir, "")) {
       write(node, 5_000, 6_000);
       // Across the restart's new segment and epoch.
-      assertThat(StreamFixture.values(read(node, Subscriptions.topics(TOPIC), 6_000)))
-          .isEqualTo(StreamFixture.numbers(0, 6_000));
+      assertThat(read(node, Subscriptions.topics(TOPIC), 6_000))
+          .map(ConsumerRecord::value)
+          .isEqualTo(IntStream.range(0, 6_000).mapToObj(Integer::toString).toList());
       assertThat(
               read(
                       node,
@@ -108,7 +112,7 @@ final class NodeStreamTest {
       ProducerSettings<String, String> settings =
           ProducerSettings.create(
               node.system(), node.log(), Serializer.string(), Serializer.string());
-      StreamFixture.get(
+      get(
           Source.range(0, 7_999)
               .map(number -> ProducerRecord.<String, String>of(TOPIC, number + large))
               .runWith(Producer.plainSink(settings), node.system()));

@@ -11,7 +11,7 @@ import io.floe.api.admin.TopicSegments;
 import io.floe.api.log.LogRead;
 import io.floe.consensus.placement.NodeStatus;
 import io.floe.gateway.GatewayFixture;
-import io.floe.gateway.MemoryLog;
+import io.floe.gateway.GatewayLog;
 import io.floe.model.NodeId;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -340,7 +340,7 @@ final class ClusterConnectionTest {
         .extracting(ClusterHealth.Finding::kind)
         .contains("DRAINED");
     // The last one that takes copies: refused at once, with the reason.
-    assertThatThrownBy(() -> remote.cluster().setDraining(MemoryLog.NODE.value(), true))
+    assertThatThrownBy(() -> remote.cluster().setDraining(GatewayLog.NODE.value(), true))
         .hasMessageContaining("the last that does not drain");
     remote.cluster().setDraining(3, false);
     assertThat(isDraining(3)).isFalse();
@@ -375,7 +375,7 @@ final class ClusterConnectionTest {
     ClusterHealth health = remote.cluster().health();
     assertThat(health.isHealthy()).isFalse();
     assertThat(health.findings().getFirst().kind()).isEqualTo("DISK_FULL");
-    assertThat(health.findings().getFirst().nodes()).containsExactly(MemoryLog.NODE);
+    assertThat(health.findings().getFirst().nodes()).containsExactly(GatewayLog.NODE);
     assertThat(health.findings().getFirst().what()).contains("/a b/1.log failed: no space left");
   }
 
@@ -401,7 +401,7 @@ final class ClusterConnectionTest {
     assertThat(sealed.state()).isEqualTo(new TopicSegments.State.Sealed(true));
     assertThat(sealed.replicas())
         .containsExactly(
-            new TopicSegments.Replica(MemoryLog.NODE, TopicSegments.Replica.Status.LIVE));
+            new TopicSegments.Replica(GatewayLog.NODE, TopicSegments.Replica.Status.LIVE));
     assertThat(segments.segments().get(2).endOffset()).isEqualTo(-1);
     assertThat(segments.segments().get(2).state()).isEqualTo(new TopicSegments.State.Open());
     assertThat(segments.gaps()).isEmpty();

@@ -9,7 +9,7 @@ import io.floe.api.admin.PlannedMove;
 import io.floe.api.admin.ReplicaCheck;
 import io.floe.api.admin.VerificationReport;
 import io.floe.gateway.GatewayFixture;
-import io.floe.gateway.MemoryLog;
+import io.floe.gateway.GatewayLog;
 import io.floe.gateway.RecordedReplication;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /// What operators tell one node, from the tool to the node and back, through Kafka's protocol.
 final class NodeOperationsTest {
-  private static final int NODE = MemoryLog.NODE.value();
+  private static final int NODE = GatewayLog.NODE.value();
 
   private GatewayFixture fixture;
   private ClusterConnection remote;
@@ -101,7 +101,7 @@ final class NodeOperationsTest {
     remote
         .segments()
         .move(
-            MemoryLog.NODE,
+            GatewayLog.NODE,
             new PlannedMove(
                 new PartitionName("t", 1),
                 new SegmentId(5),
@@ -111,7 +111,7 @@ final class NodeOperationsTest {
     remote
         .segments()
         .move(
-            MemoryLog.NODE,
+            GatewayLog.NODE,
             new PlannedMove(
                 new PartitionName("t", 1),
                 new SegmentId(5),
@@ -155,7 +155,7 @@ final class NodeOperationsTest {
             remote
                 .segments()
                 .move(
-                    MemoryLog.NODE,
+                    GatewayLog.NODE,
                     new PlannedMove(
                         new PartitionName("nowhere", 0),
                         new SegmentId(5),
@@ -167,7 +167,7 @@ final class NodeOperationsTest {
             remote
                 .segments()
                 .move(
-                    MemoryLog.NODE,
+                    GatewayLog.NODE,
                     new PlannedMove(
                         new PartitionName("t", 7),
                         new SegmentId(5),

@@ -33,12 +33,12 @@ import org.junit.jupiter.api.Test;
 final class AdminRulesTest {
   private static final Caller CLIENT = Caller.ANONYMOUS;
 
-  private final MemoryLog log = new MemoryLog();
+  private final GatewayLog log = new GatewayLog();
   private final Admin admin = log.admin();
 
   @BeforeEach
   void start() {
-    log.register(MemoryLog.NODE, "127.0.0.1", 9092);
+    log.register(GatewayLog.NODE, "127.0.0.1", 9092);
   }
 
   @AfterEach
@@ -84,7 +84,7 @@ final class AdminRulesTest {
 
   @Test
   void validatingAnUpgradeAsksTheNodes() {
-    try (MemoryLog old = new MemoryLog(FeatureLevel.INITIAL)) {
+    try (GatewayLog old = new GatewayLog(FeatureLevel.INITIAL)) {
       int level = FeatureLevel.HIGHEST.number();
       assertThat(get(old.admin().finalizeUpgrade(CLIENT, level, true))).isEqualTo(AdminResult.DONE);
       old.register(new NodeId(3), "other", 9092);
@@ -102,7 +102,7 @@ final class AdminRulesTest {
     assertThat(
             get(
                 admin.moveLeader(
-                    CLIENT, new PartitionId(topic.id(), 0), old, MemoryLog.NODE, false)))
+                    CLIENT, new PartitionId(topic.id(), 0), old, GatewayLog.NODE, false)))
         .asString()
         .contains("t-0 has rolled from segment " + old);
   }

@@ -36,7 +36,7 @@ final class FirstUserTest {
     return directory.resolve("password");
   }
 
-  private SecuredNode start(MemoryLog log) {
+  private SecuredNode start(GatewayLog log) {
     Map<String, Object> settings =
         Map.of(
             "floe.security.first-user.password-file", file().toString(),
@@ -53,13 +53,13 @@ final class FirstUserTest {
     return node.security().authenticator().password("admin", password);
   }
 
-  private static Map<String, UserRecord> users(MemoryLog log) {
+  private static Map<String, UserRecord> users(GatewayLog log) {
     return log.metadata().security().users();
   }
 
   @Test
   void isStoredBeforeTheNodeServesAndNeverAgain() throws Exception {
-    try (MemoryLog log = new MemoryLog()) {
+    try (GatewayLog log = new GatewayLog()) {
       Files.writeString(file(), " first \r\n");
       try (SecuredNode node = start(log)) {
         assertThat(requireNonNull(users(log).get("admin")).credentials())
@@ -89,7 +89,7 @@ final class FirstUserTest {
   @Test
   void ofTwoNodesThatStartTogetherBothServe() throws Exception {
     Files.writeString(file(), "secret");
-    try (MemoryLog log = new MemoryLog()) {
+    try (GatewayLog log = new GatewayLog()) {
       log.admin.gather(2);
       var other = CompletableFuture.supplyAsync(() -> start(log), task -> new Thread(task).start());
       try (SecuredNode first = start(log);
@@ -102,7 +102,7 @@ final class FirstUserTest {
   @Test
   void finalizesALowerLevelAndIsStoredThenWithoutLosingItsLogin() throws Exception {
     Files.writeString(file(), "secret\n");
-    try (MemoryLog log = new MemoryLog(FeatureLevel.INITIAL);
+    try (GatewayLog log = new GatewayLog(FeatureLevel.INITIAL);
         SecuredNode node = start(log)) {
       assertThatThrownBy(() -> login(node, "wrong")).isInstanceOf(AuthenticationException.class);
       Login login = login(node, "secret");
@@ -127,7 +127,7 @@ final class FirstUserTest {
 
   @Test
   void namesWhatIsWrongWithThePasswordFileButNotItsContents() throws IOException {
-    try (MemoryLog log = new MemoryLog()) {
+    try (GatewayLog log = new GatewayLog()) {
       assertRefused(log, "does not exist");
       for (String text : List.of("", "\n", "marker\nmarker", "marker\n\n")) {
         Files.writeString(file(), text);
@@ -141,7 +141,7 @@ final class FirstUserTest {
     }
   }
 
-  private void assertRefused(MemoryLog log, String problem) {
+  private void assertRefused(GatewayLog log, String problem) {
     assertThatThrownBy(() -> start(log))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll("floe.security.first-user.password-file", problem)

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A gateway on a node in memory, on a free port.
 public final class GatewayFixture implements AutoCloseable {
-  public final MemoryLog log;
+  public final GatewayLog log;
   public final KafkaGateway gateway;
   public final ConsumerGroups groups;
 
@@ -24,11 +24,11 @@ public final class GatewayFixture implements AutoCloseable {
       @Nullable String rack,
       UnaryOperator<LogService> decorator)
       throws IOException {
-    this(new MemoryLog(), settings, groupSettings, rack, decorator);
+    this(new GatewayLog(), settings, groupSettings, rack, decorator);
   }
 
   private GatewayFixture(
-      MemoryLog log,
+      GatewayLog log,
       String settings,
       String groupSettings,
       @Nullable String rack,
@@ -37,7 +37,7 @@ public final class GatewayFixture implements AutoCloseable {
     this.log = log;
     GatewaySettings read = settings(settings);
     ListenSocket socket = ListenSocket.bind(read);
-    log.register(MemoryLog.NODE, socket.advertisedHost(), socket.advertisedPort(), rack);
+    log.register(GatewayLog.NODE, socket.advertisedHost(), socket.advertisedPort(), rack);
     LogService seen = decorator.apply(log);
     groups = ConsumerGroups.start(seen, groupSettings(groupSettings));
     gateway = KafkaGateway.start(seen, read, groups, socket);
@@ -58,7 +58,7 @@ public final class GatewayFixture implements AutoCloseable {
   }
 
   public static GatewayFixture startAt(FeatureLevel level) throws IOException {
-    return new GatewayFixture(new MemoryLog(level), "", "", null, UnaryOperator.identity());
+    return new GatewayFixture(new GatewayLog(level), "", "", null, UnaryOperator.identity());
   }
 
   public static GatewayFixture startInRack(String rack) throws IOException {

@@ -31,6 +31,7 @@ import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.testsupport.log.MemoryPartition;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -45,11 +46,11 @@ import java.util.concurrent.Phaser;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The node's real [Admin] over a [MemoryLog], with a metadata quorum that tests can steer.
+/// The node's real [Admin] over a [GatewayLog], with a metadata quorum that tests can steer.
 public final class MemoryAdmin implements MetadataQuorum {
   public final RecordedReplication replication = new RecordedReplication();
 
-  private final MemoryLog log;
+  private final GatewayLog log;
   private final Function<PartitionId, @Nullable MemoryPartition> partitions;
   private final Executor thread;
   private final Admin admin;
@@ -57,7 +58,9 @@ public final class MemoryAdmin implements MetadataQuorum {
   private volatile Phaser proposals = new Phaser(1);
 
   MemoryAdmin(
-      MemoryLog log, Function<PartitionId, @Nullable MemoryPartition> partitions, Executor thread) {
+      GatewayLog log,
+      Function<PartitionId, @Nullable MemoryPartition> partitions,
+      Executor thread) {
     this.log = log;
     this.partitions = partitions;
     this.thread = thread;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.gateway.GatewayFixture;
-import io.floe.gateway.MemoryLog;
+import io.floe.gateway.GatewayLog;
 import io.floe.gateway.walrus.GroupCursorStore;
 import java.time.Duration;
 import java.util.List;
@@ -26,12 +26,12 @@ final class ConsumerGroupsTest {
   private static final long WEEK_AND_A_DAY = Duration.ofDays(8).toMillis();
 
   private final AtomicLong jumpedMillis = new AtomicLong();
-  private final MemoryLog log = new MemoryLog();
+  private final GatewayLog log = new GatewayLog();
   private ConsumerGroups groups;
 
   @BeforeEach
   void start() throws Exception {
-    log.register(MemoryLog.NODE, "localhost", 9092);
+    log.register(GatewayLog.NODE, "localhost", 9092);
     log.create("t", 2, Map.of());
     groups =
         ConsumerGroups.start(

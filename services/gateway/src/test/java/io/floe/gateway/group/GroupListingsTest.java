@@ -6,7 +6,7 @@ import io.floe.api.Caller;
 import io.floe.api.group.GroupSummary;
 import io.floe.api.group.OffsetReset;
 import io.floe.gateway.GatewayFixture;
-import io.floe.gateway.MemoryLog;
+import io.floe.gateway.GatewayLog;
 import io.floe.model.metadata.TopicNames;
 import java.time.Duration;
 import java.util.List;
@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Test;
 class GroupListingsTest {
   private static final Duration BUDGET = Duration.ofMinutes(1);
 
-  private final MemoryLog log = new MemoryLog();
+  private final GatewayLog log = new GatewayLog();
   private ConsumerGroups groups;
   private GroupListings listings;
 
   /// Group `a` is in partition 1 of the offsets topic, and `b` in partition 0.
   @BeforeEach
   void commit() throws InterruptedException {
-    log.register(MemoryLog.NODE, "127.0.0.1", 1);
+    log.register(GatewayLog.NODE, "127.0.0.1", 1);
     log.create("t", 1, Map.of());
     groups = ConsumerGroups.start(log, GatewayFixture.groupSettings("partitions = 2"));
     NodeGroupAdmin admin = (NodeGroupAdmin) log.groups().admin();

@@ -5,19 +5,16 @@ import io.floe.api.group.CommitResult;
 import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupPartition;
 import io.floe.api.group.OffsetCommit;
-import io.floe.api.log.AppendResult;
 import io.floe.gateway.GatewayFixture;
-import io.floe.gateway.MemoryLog;
-import io.floe.gateway.MemoryPartition;
-import io.floe.model.batch.BatchInfo;
+import io.floe.gateway.GatewayLog;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.transaction.Marker;
 import io.floe.model.transaction.ProducerIdentity;
 import io.floe.model.transaction.Resolution;
+import io.floe.testsupport.log.MemoryPartition;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -33,7 +30,7 @@ final class GroupNode implements AutoCloseable {
   /// In place of an offset that a transaction holds.
   static final long UNSTABLE = -2;
 
-  final MemoryLog log = new MemoryLog();
+  final GatewayLog log = new GatewayLog();
   final MemoryPartition offsets;
   final ConsumerGroups groups;
   private final int partitions;
@@ -43,16 +40,11 @@ final class GroupNode implements AutoCloseable {
       throws InterruptedException {
     this.partitions = partitions;
     log.transactions.resolution = resolution;
-    log.register(MemoryLog.NODE, "localhost", 9092);
+    log.register(GatewayLog.NODE, "localhost", 9092);
     log.create("t", partitions, Map.of());
     log.create(TopicNames.GROUP_OFFSETS, 1, Map.of());
     offsets = log.memory(TopicNames.GROUP_OFFSETS, 0);
-    for (ByteBuffer batch : stored) {
-      ByteBuffer copy = ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
-      CompletableFuture<AppendResult> result = new CompletableFuture<>();
-      offsets.append(copy, BatchInfo.of(copy, 0), result::complete);
-      result.join();
-    }
+    stored.forEach(offsets::load);
     if (!stored.isEmpty()) {
       // The copied batches have the first producer id.
       join(log.nextProducerId(Caller.NODE));

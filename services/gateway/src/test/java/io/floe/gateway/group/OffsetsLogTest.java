@@ -7,14 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.floe.api.Caller;
 import io.floe.api.limits.Limit;
 import io.floe.api.log.AppendResult;
-import io.floe.gateway.MemoryLog;
-import io.floe.gateway.MemoryPartition;
+import io.floe.gateway.GatewayLog;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.group.LatestValues;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.transaction.ProducerIdentity;
+import io.floe.testsupport.log.MemoryPartition;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -54,11 +54,11 @@ final class OffsetsLogTest {
   private static final GroupCoordinatorRecordSerde SERDE = new GroupCoordinatorRecordSerde();
   private static final int EPOCH = 5;
 
-  private final MemoryLog log = registered();
+  private final GatewayLog log = registered();
 
-  private static MemoryLog registered() {
-    MemoryLog log = new MemoryLog();
-    log.register(MemoryLog.NODE, "localhost", 9092);
+  private static GatewayLog registered() {
+    GatewayLog log = new GatewayLog();
+    log.register(GatewayLog.NODE, "localhost", 9092);
     return log;
   }
 

@@ -14,7 +14,7 @@ import static io.floe.model.security.AclOperation.READ;
 import static io.floe.model.security.AclOperation.WRITE;
 
 import io.floe.api.admin.tunnel.AdminConfigs;
-import io.floe.gateway.MemoryLog;
+import io.floe.gateway.GatewayLog;
 import io.floe.model.security.Acl;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.Resource;
@@ -215,7 +215,7 @@ final class AuthorizationCases {
           add(new UnregisterBrokerRequestData().setBrokerId(9), need(ALTER, CLUSTER));
       case ALTER_PARTITION_REASSIGNMENTS -> {
         add("leader transfer", Requests.reassign("__cluster_metadata", 9), need(ALTER, CLUSTER));
-        add(Requests.reassign("t", MemoryLog.NODE.value()), need(ALTER, CLUSTER));
+        add(Requests.reassign("t", GatewayLog.NODE.value()), need(ALTER, CLUSTER));
       }
       case LIST_PARTITION_REASSIGNMENTS ->
           add(AdminRequests.listReassignments("t", 0), need(DESCRIBE, CLUSTER));

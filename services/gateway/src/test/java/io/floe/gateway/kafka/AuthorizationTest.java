@@ -25,7 +25,7 @@ import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.security.Access;
-import io.floe.gateway.MemoryTransactions;
+import io.floe.gateway.ScriptedTransactions;
 import io.floe.gateway.kafka.AuthorizingGateway.Checks;
 import io.floe.gateway.kafka.access.Rights;
 import io.floe.gateway.kafka.protocol.Topology;
@@ -327,7 +327,7 @@ final class AuthorizationTest {
             .map(
                 name ->
                     new TransactionDescription(
-                        name, MemoryTransactions.PRODUCER, TransactionState.ONGOING, 1, 1, both))
+                        name, ScriptedTransactions.PRODUCER, TransactionState.ONGOING, 1, 1, both))
             .toList();
     node.grant(allow(WRITE, T), allow(WRITE, Resource.transactionalId("tx")));
 

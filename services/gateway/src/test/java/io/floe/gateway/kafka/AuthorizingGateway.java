@@ -15,10 +15,10 @@ import io.floe.api.security.Audit;
 import io.floe.api.security.Security;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.gateway.GatewayFixture;
+import io.floe.gateway.GatewayLog;
 import io.floe.gateway.KafkaGateway;
 import io.floe.gateway.ListenSocket;
 import io.floe.gateway.LogFaults;
-import io.floe.gateway.MemoryLog;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.gateway.settings.GatewaySettings;
@@ -67,7 +67,7 @@ final class AuthorizingGateway implements AutoCloseable {
     BOTH
   }
 
-  final MemoryLog log = new MemoryLog();
+  final GatewayLog log = new GatewayLog();
   final LogFaults faults = new LogFaults();
   final ConsumerGroups groups;
   final RawClient admin;
@@ -100,11 +100,11 @@ final class AuthorizingGateway implements AutoCloseable {
     ListenSocket first = ListenSocket.bind(settings);
     ListenSocket second = ListenSocket.bind(settings, settings.listeners().getLast());
     alicePort = second.address().getPort();
-    log.register(MemoryLog.NODE, "127.0.0.1", first.address().getPort());
+    log.register(GatewayLog.NODE, "127.0.0.1", first.address().getPort());
     log.apply(
         new MetadataCommand.RegisterNode(
             log.metadata()
-                .node(MemoryLog.NODE)
+                .node(GatewayLog.NODE)
                 .withNamedListeners(List.of(new KafkaEndpoint("ALICE", "127.0.0.1", alicePort)))));
     secured = SecuredNode.start(log, config, directory, UnaryOperator.identity());
     secured.provideLoggers(new MemoryLoggers());

@@ -4,10 +4,10 @@ import static io.floe.gateway.kafka.ProduceRequestsTest.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.gateway.GatewayFixture;
-import io.floe.gateway.MemoryPartition;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.model.NodeId;
 import io.floe.model.transaction.AbortedTransaction;
+import io.floe.testsupport.log.MemoryPartition;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,7 +102,7 @@ final class CommittedFetchTest {
         ApiKeys.FETCH, VERSION, committed(0).setMaxWaitMs(3_600_000).setMinBytes(stableBytes + 1));
     await(() -> partition.openWaits() == 1);
 
-    partition.endTransaction(new AbortedTransaction(4, 2, 9), new AbortedTransaction(5, 1, 8));
+    partition.endTransactions(new AbortedTransaction(4, 2, 9), new AbortedTransaction(5, 1, 8));
 
     PartitionData data = only((FetchResponseData) client.receive().data());
     assertThat(offsets(data)).containsExactly(0L, 1L, 2L);
@@ -118,7 +118,7 @@ final class CommittedFetchTest {
     FetchResponseData unchanged = client.call(ApiKeys.FETCH, VERSION, next.setSessionEpoch(1));
     assertThat(unchanged.responses()).isEmpty();
 
-    partition.endTransaction();
+    partition.endTransactions();
     assertThat(fetch(next.setSessionEpoch(2)).lastStableOffset()).isEqualTo(3);
   }
 

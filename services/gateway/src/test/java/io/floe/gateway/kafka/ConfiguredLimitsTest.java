@@ -5,9 +5,9 @@ import static io.floe.gateway.kafka.RawClient.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.gateway.GatewayFixture;
-import io.floe.gateway.MemoryPartition;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.model.batch.BatchInfo;
+import io.floe.testsupport.log.MemoryPartition;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;

@@ -3,10 +3,10 @@ package io.floe.gateway.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.gateway.GatewayFixture;
-import io.floe.gateway.MemoryLog;
-import io.floe.gateway.MemoryPartition;
+import io.floe.gateway.GatewayLog;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.metadata.TopicNames;
+import io.floe.testsupport.log.MemoryPartition;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.Map;
@@ -56,7 +56,7 @@ final class CoordinatorNotReadyTest {
   void saysThatThereIsNoneYet() throws Exception {
     assertThat(join()).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
     assertThat(find()).as("the question makes it").isEqualTo(Errors.NONE);
-    fixture.log.down(MemoryLog.NODE);
+    fixture.log.down(GatewayLog.NODE);
     assertThat(find()).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
   }
 

@@ -4,18 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.gateway.GatewayFixture;
-import io.floe.gateway.MemoryPartition;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.model.batch.BatchBuilder;
-import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.Compression;
+import io.floe.testsupport.log.MemoryPartition;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -42,8 +39,11 @@ final class EmptiedTailTest {
     id = Topology.uuid(fixture.log.create("t", 1, Map.of()).id());
     partition = fixture.log.memory("t", 0);
     appendRecord();
-    append(new BatchBuilder(Compression.NONE, 100).begin(0).buildEmpty(5));
-    fixture.log.sealDamaged("t", 0, 6);
+    partition.load(new BatchBuilder(Compression.NONE, 100).begin(0).buildEmpty(5));
+  }
+
+  private void seal(long endOffset) {
+    fixture.log.sealDamaged("t", 0, endOffset);
     partition.newEpoch(fixture.log.topic("t").partitions().getFirst().last().epoch());
   }
 
@@ -53,18 +53,11 @@ final class EmptiedTailTest {
   }
 
   private void appendRecord() {
-    append(
+    partition.load(
         new BatchBuilder(Compression.NONE, 100)
             .begin(0)
             .append(1, null, UTF_8.encode("v"))
             .build());
-  }
-
-  /// Returns once the batch is committed, which another thread does.
-  private void append(ByteBuffer batch) {
-    CompletableFuture<Object> result = new CompletableFuture<>();
-    partition.append(batch, BatchInfo.of(batch, 0), result::complete);
-    result.join();
   }
 
   private String fetch(int version, long offset) throws IOException {
@@ -94,19 +87,22 @@ final class EmptiedTailTest {
   })
   void aResponseThatReachesTheEndHasTheLastOffset(int version, long offset, String batches)
       throws IOException {
+    seal(6);
+
     assertThat(fetch(version, offset)).isEqualTo(batches);
   }
 
   @Test
   void aRecordAtTheLastOffsetIsLeftAlone() throws IOException {
     appendRecord();
-    fixture.log.sealDamaged("t", 0, 7);
+    seal(7);
 
     assertThat(fetch(17, 3)).isEqualTo("0 in 1-5; 1 in 6-6");
   }
 
   @Test
   void aGapAtTheEndHasTheLastOffsetToo() throws IOException {
+    seal(6);
     partition.endAt(100);
 
     assertThat(fetch(17, 6)).isEqualTo("marker 99-99");
@@ -116,6 +112,7 @@ final class EmptiedTailTest {
 
   @Test
   void aCommittedConsumerReachesTheEndAndSeesOnlyTheRecord() {
+    seal(6);
     TopicPartition name = new TopicPartition("t", 0);
     try (var consumer =
         new KafkaConsumer<>(

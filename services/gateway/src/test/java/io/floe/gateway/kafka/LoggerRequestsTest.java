@@ -4,7 +4,7 @@ import static io.floe.gateway.kafka.SecuredGateway.FIXED;
 import static org.apache.kafka.common.config.ConfigResource.Type.BROKER_LOGGER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.gateway.MemoryLog;
+import io.floe.gateway.GatewayLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The config resource BROKER_LOGGER.
 final class LoggerRequestsTest {
-  private static final String SELF = MemoryLog.NODE.toString();
+  private static final String SELF = GatewayLog.NODE.toString();
 
   private static SecuredGateway node;
 

@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.floe.api.Caller;
 import io.floe.api.tls.TlsFiles;
 import io.floe.api.tls.TlsMaterial;
-import io.floe.gateway.MemoryLog;
+import io.floe.gateway.GatewayLog;
 import io.floe.model.security.QuotaKind;
 import io.floe.security.setup.CertificateAuthority;
 import java.io.IOException;
@@ -423,7 +423,7 @@ final class LoginTest {
           client.call(
               ApiKeys.DESCRIBE_CONFIGS,
               4,
-              Requests.describeConfigs(4, 4, MemoryLog.NODE.toString()));
+              Requests.describeConfigs(4, 4, GatewayLog.NODE.toString()));
       assertThat(reply.toString())
           .contains(
               "PLAINTEXT:SASL_SSL,CERTIFICATE:SSL,FIXED:PLAINTEXT,FIXED_TLS:SSL,SASL:SASL_PLAINTEXT")

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.NodeStatus;
 import io.floe.gateway.GatewayFixture;
-import io.floe.gateway.MemoryLog;
+import io.floe.gateway.GatewayLog;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
@@ -117,7 +117,7 @@ final class MetadataRequestsTest {
         .partitions()
         .forEach(
             partition -> {
-              assertThat(partition.leaderId()).isEqualTo(MemoryLog.NODE.value());
+              assertThat(partition.leaderId()).isEqualTo(GatewayLog.NODE.value());
               assertThat(partition.leaderEpoch())
                   .isEqualTo(fixture.log.memory("b", partition.partitionIndex()).epoch());
               assertThat(partition.replicaNodes()).containsExactly(7);
@@ -171,7 +171,7 @@ final class MetadataRequestsTest {
         new TreeSet<>(List.of(fixture.log.topic("wide").partitions().getFirst().last().id()));
     fixture.log.admin.said(
         new NodeStatus(
-            null, new TreeMap<>(Map.of(MemoryLog.NODE, written, new NodeId(8), written))));
+            null, new TreeMap<>(Map.of(GatewayLog.NODE, written, new NodeId(8), written))));
     var partition =
         metadata(12, Requests.metadata("wide")).topics().find("wide").partitions().get(0);
     assertThat(partition.replicaNodes()).containsExactly(7, 8);
@@ -219,7 +219,7 @@ final class MetadataRequestsTest {
     try (GatewayFixture other = GatewayFixture.start(settings);
         RawClient of = new RawClient(other.port())) {
       MetadataResponseData answer = of.call(ApiKeys.METADATA, 12, Requests.metadata());
-      return answer.brokers().find(MemoryLog.NODE.value()).host();
+      return answer.brokers().find(GatewayLog.NODE.value()).host();
     }
   }
 
@@ -279,8 +279,8 @@ final class MetadataRequestsTest {
     fixture.log.apply(
         new MetadataCommand.RegisterNode(
             new NodeRecord(
-                MemoryLog.NODE,
-                new StoreIncarnation(100 + MemoryLog.NODE.value()),
+                GatewayLog.NODE,
+                new StoreIncarnation(100 + GatewayLog.NODE.value()),
                 new ProcessIncarnation(2),
                 "127.0.0.1",
                 fixture.port(),

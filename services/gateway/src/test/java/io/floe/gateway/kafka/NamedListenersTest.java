@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.gateway.GatewayFixture;
+import io.floe.gateway.GatewayLog;
 import io.floe.gateway.KafkaGateway;
 import io.floe.gateway.ListenSocket;
-import io.floe.gateway.MemoryLog;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.gateway.settings.GatewaySettings;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 final class NamedListenersTest {
   private static final NodeId OTHER = new NodeId(8);
 
-  private final MemoryLog log = new MemoryLog();
+  private final GatewayLog log = new GatewayLog();
   private KafkaGateway gateway;
   private RawClient inside;
   private RawClient outside;
@@ -51,7 +51,7 @@ final class NamedListenersTest {
         GatewayFixture.settings("connections-max = 2, listeners.outside.listen-port = 0");
     ListenSocket first = ListenSocket.bind(settings);
     ListenSocket second = ListenSocket.bind(settings, settings.listeners().getLast());
-    log.register(MemoryLog.NODE, "inside-7", 9092);
+    log.register(GatewayLog.NODE, "inside-7", 9092);
     ConsumerGroups groups = ConsumerGroups.start(log, GatewayFixture.groupSettings(""));
     gateway = KafkaGateway.start(log, settings, groups, first, second);
     topic = Topology.uuid(log.create("t", 1, Map.of()).id());
@@ -108,7 +108,7 @@ final class NamedListenersTest {
   @Test
   void tellsEachClientTheAddressesOfItsListener() throws IOException {
     moveToOther();
-    advertiseOutside(MemoryLog.NODE);
+    advertiseOutside(GatewayLog.NODE);
     advertiseOutside(OTHER);
 
     Map<String, RawClient> clients = Map.of("inside-", inside, "outside-", outside);
@@ -131,7 +131,7 @@ final class NamedListenersTest {
   @Test
   void aNodeWithoutTheListenerIsHiddenAsInKafka() throws IOException {
     moveToOther();
-    advertiseOutside(MemoryLog.NODE);
+    advertiseOutside(GatewayLog.NODE);
 
     assertThat(metadata(outside, 12).brokers()).extracting("nodeId").containsExactly(7);
     assertThat(cluster(outside).brokers()).extracting("brokerId").containsExactly(7);
@@ -153,7 +153,7 @@ final class NamedListenersTest {
     assertThat(coordinator(inside).host()).isEqualTo("inside-7");
     assertThat(coordinator(outside).errorCode()).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
 
-    advertiseOutside(MemoryLog.NODE);
+    advertiseOutside(GatewayLog.NODE);
     assertThat(coordinator(outside))
         .extracting("host", "port")
         .containsExactly("outside-7", 30_007);
@@ -161,7 +161,7 @@ final class NamedListenersTest {
 
   @Test
   void listenersShareTheConnectionLimitAndAppearInTheBrokerConfigs() throws IOException {
-    advertiseOutside(MemoryLog.NODE);
+    advertiseOutside(GatewayLog.NODE);
     metadata(inside, 12);
     DescribeConfigsResponseData configs =
         outside.call(ApiKeys.DESCRIBE_CONFIGS, 4, Requests.describeConfigs(4, 4, "7"));

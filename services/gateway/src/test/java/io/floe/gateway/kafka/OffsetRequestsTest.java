@@ -5,8 +5,8 @@ import static io.floe.gateway.kafka.RawClient.batchAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.gateway.GatewayFixture;
-import io.floe.gateway.MemoryPartition;
 import io.floe.gateway.kafka.protocol.Topology;
+import io.floe.testsupport.log.MemoryPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,11 +3,11 @@ package io.floe.gateway.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.gateway.GatewayFixture;
-import io.floe.gateway.MemoryPartition;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.SharedReaders;
+import io.floe.testsupport.log.MemoryPartition;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

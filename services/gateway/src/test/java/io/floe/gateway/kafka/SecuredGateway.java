@@ -27,9 +27,9 @@ import io.floe.api.tls.TlsFiles;
 import io.floe.api.tls.TlsMaterial;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.gateway.GatewayFixture;
+import io.floe.gateway.GatewayLog;
 import io.floe.gateway.KafkaGateway;
 import io.floe.gateway.ListenSocket;
-import io.floe.gateway.MemoryLog;
 import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.gateway.settings.GatewaySettings;
@@ -87,7 +87,7 @@ final class SecuredGateway implements AutoCloseable {
   static final List<String> HOSTS = List.of("localhost", "127.0.0.1");
   private static final List<ScramCredential> CREDENTIALS = ScramCredentials.all(PASSWORD);
 
-  final MemoryLog log = new MemoryLog();
+  final GatewayLog log = new GatewayLog();
   final ClusterSecrets secrets = ClusterSecrets.create();
   final Path directory;
   final KafkaGateway gateway;
@@ -198,8 +198,8 @@ final class SecuredGateway implements AutoCloseable {
   void advertise(Map<String, Integer> advertised) {
     Map<String, Integer> all = new HashMap<>(ports);
     all.putAll(advertised);
-    log.register(MemoryLog.NODE, "127.0.0.1", Objects.requireNonNull(all.remove(SASL_TLS)));
-    NodeRecord record = Objects.requireNonNull(log.metadata().node(MemoryLog.NODE));
+    log.register(GatewayLog.NODE, "127.0.0.1", Objects.requireNonNull(all.remove(SASL_TLS)));
+    NodeRecord record = Objects.requireNonNull(log.metadata().node(GatewayLog.NODE));
     log.apply(
         new MetadataCommand.RegisterNode(
             record.withNamedListeners(

@@ -1,6 +1,6 @@
 package io.floe.gateway.kafka;
 
-import static io.floe.gateway.MemoryTransactions.PRODUCER;
+import static io.floe.gateway.ScriptedTransactions.PRODUCER;
 
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;

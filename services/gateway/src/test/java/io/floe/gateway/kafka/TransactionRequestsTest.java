@@ -1,6 +1,6 @@
 package io.floe.gateway.kafka;
 
-import static io.floe.gateway.MemoryTransactions.PRODUCER;
+import static io.floe.gateway.ScriptedTransactions.PRODUCER;
 import static io.floe.gateway.kafka.AuthorizingGateway.errors;
 import static io.floe.gateway.kafka.AuthorizingGateway.send;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,8 +9,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.floe.api.limits.Limit;
 import io.floe.api.transaction.TransactionalWrite;
 import io.floe.gateway.GatewayFixture;
-import io.floe.gateway.MemoryPartition;
-import io.floe.gateway.MemoryTransactions;
+import io.floe.gateway.ScriptedTransactions;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.TopicNames;
@@ -20,6 +19,7 @@ import io.floe.model.transaction.Resolution;
 import io.floe.model.transaction.TransactionDescription;
 import io.floe.model.transaction.TransactionError;
 import io.floe.model.transaction.TransactionState;
+import io.floe.testsupport.log.MemoryPartition;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 final class TransactionRequestsTest {
   private GatewayFixture fixture;
   private RawClient client;
-  private MemoryTransactions coordinator;
+  private ScriptedTransactions coordinator;
   private MemoryPartition partition;
   private Uuid id;
 

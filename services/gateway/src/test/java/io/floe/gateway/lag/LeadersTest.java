@@ -6,12 +6,12 @@ import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
-import io.floe.gateway.MemoryLog;
-import io.floe.gateway.MemoryPartition;
+import io.floe.gateway.GatewayLog;
 import io.floe.gateway.TransactionalBatches;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchValidation;
+import io.floe.testsupport.log.MemoryPartition;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class LeadersTest {
   private static final Duration AMPLE = Duration.ofMinutes(1);
 
-  private final MemoryLog log = new MemoryLog();
+  private final GatewayLog log = new GatewayLog();
   private final PeerRpc peers = log.peers();
   private final LogRangeServer server = LogRangeServer.start(log, peers);
   private final Leaders leaders = new Leaders(log, peers);
@@ -38,7 +38,7 @@ class LeadersTest {
 
   @BeforeEach
   void fill() {
-    log.register(MemoryLog.NODE, "127.0.0.1", 1);
+    log.register(GatewayLog.NODE, "127.0.0.1", 1);
     log.create("t", 2, Map.of());
     partition = log.memory("t", 0);
     append(batch(500, 100, 900));
@@ -81,7 +81,7 @@ class LeadersTest {
   void findsTheTimestampOfTheVeryRecord() {
     ByteBuffer stamped = batch(1, 2);
     BatchHeader.setLogAppendTime(stamped, 0, 1_000);
-    append(stamped);
+    partition.load(stamped);
 
     assertThat(timestamps(0L, 1L, 2L, 3L, 4L, 5L, 7L, 99L))
         .isEqualTo(Map.of(0L, 500L, 1L, 100L, 2L, 900L, 3L, 700L, 4L, 800L, 5L, 1_000L));
@@ -170,7 +170,7 @@ class LeadersTest {
         Map.of(partition.id(), Set.of(1L), log.memory("t", 1).id(), Set.of(0L));
 
     assertThat(leaders.ask(Lookup.TIMESTAMP_AT_OFFSET, both, AMPLE)).isEmpty();
-    log.down(MemoryLog.NODE);
+    log.down(GatewayLog.NODE);
     assertThat(leaders.ask(Lookup.TIMESTAMP_AT_OFFSET, both, AMPLE)).isEmpty();
 
     assertThat(requests).hasValue(1);

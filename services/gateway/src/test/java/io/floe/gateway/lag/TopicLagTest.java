@@ -3,7 +3,7 @@ package io.floe.gateway.lag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.group.Lag;
-import io.floe.gateway.MemoryLog;
+import io.floe.gateway.GatewayLog;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.TopicRecord;
 import java.util.HashMap;
@@ -19,8 +19,8 @@ class TopicLagTest {
   private static final TopicRecord TOPIC = topic();
 
   private static TopicRecord topic() {
-    try (MemoryLog log = new MemoryLog()) {
-      log.register(MemoryLog.NODE, "127.0.0.1", 1);
+    try (GatewayLog log = new GatewayLog()) {
+      log.register(GatewayLog.NODE, "127.0.0.1", 1);
       return log.create("t", 3, Map.of());
     }
   }

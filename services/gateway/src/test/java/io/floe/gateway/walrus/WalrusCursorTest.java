@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.api.log.LogRead;
-import io.floe.gateway.MemoryLog;
+import io.floe.gateway.GatewayLog;
 import io.floe.gateway.TransactionalBatches;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
@@ -244,7 +244,7 @@ class WalrusCursorTest {
     ConcurrentLinkedQueue<String> got = new ConcurrentLinkedQueue<>();
     List<Thread> readers = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
-      var node = i % 2 == 0 ? MemoryLog.NODE : WalrusNodes.OTHER;
+      var node = i % 2 == 0 ? GatewayLog.NODE : WalrusNodes.OTHER;
       readers.add(Thread.ofVirtual().start(() -> readToTheEnd(node, got)));
     }
     for (Thread reader : readers) {
@@ -290,9 +290,9 @@ class WalrusCursorTest {
 
   @Test
   void aCallThatComesTooLateChangesNothing() {
-    WriterSide side = nodes.side(MemoryLog.NODE);
+    WriterSide side = nodes.side(GatewayLog.NODE);
     TopicId topic = nodes.log.topic("t").id();
-    Holder holder = new Holder(MemoryLog.NODE, new ProcessIncarnation(1), 99);
+    Holder holder = new Holder(GatewayLog.NODE, new ProcessIncarnation(1), 99);
     assertThat(side.handle(new WriterRequest.Get(topic, holder, 1, -1, 0)))
         .isInstanceOfSatisfying(
             WriterReply.Found.class, found -> assertThat(found.offset()).isZero());
@@ -415,7 +415,7 @@ class WalrusCursorTest {
   @Test
   void aCursorThatNobodyUsesIsSavedAgain() throws Exception {
     nodes.cursors.saved.put("t", 2L);
-    nodes.side(MemoryLog.NODE).refresh();
+    nodes.side(GatewayLog.NODE).refresh();
     awaitSaved(2);
     long deadlineNanos = System.nanoTime() + Duration.ofSeconds(60).toNanos();
     while (nodes.cursors.history.isEmpty() && System.nanoTime() - deadlineNanos < 0) {
@@ -462,7 +462,7 @@ class WalrusCursorTest {
     TopicId topic = nodes.log.topic("t").id();
     assertThat(
             nodes
-                .side(MemoryLog.NODE)
+                .side(GatewayLog.NODE)
                 .move(topic, 2, System.nanoTime() + Duration.ofMillis(200).toNanos()))
         .isFalse();
     nodes.cursors.failure = null;
@@ -472,7 +472,7 @@ class WalrusCursorTest {
 
   private boolean move(TopicId topic, long offset) {
     return nodes
-        .side(MemoryLog.NODE)
+        .side(GatewayLog.NODE)
         .move(topic, offset, System.nanoTime() + Duration.ofSeconds(60).toNanos());
   }
 

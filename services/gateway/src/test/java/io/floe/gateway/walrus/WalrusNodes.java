@@ -2,23 +2,13 @@ package io.floe.gateway.walrus;
 
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.log.LogService;
-import io.floe.api.Caller;
-import io.floe.api.admin.Admin;
-import io.floe.api.group.Groups;
-import io.floe.api.log.Log;
-import io.floe.api.log.PartitionLog;
-import io.floe.api.log.PartitionReplica;
-import io.floe.api.metrics.Metrics;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
-import io.floe.api.security.Security;
-import io.floe.api.transaction.Transactions;
+import io.floe.gateway.GatewayLog;
 import io.floe.gateway.LogFaults;
-import io.floe.gateway.MemoryLog;
 import io.floe.model.NodeId;
-import io.floe.model.PartitionId;
-import io.floe.model.metadata.MetadataState;
+import io.floe.testsupport.log.MemoryLogView;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -31,14 +21,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 
-/// Walrus listeners on a node in memory that writes every topic ([MemoryLog#NODE]), and on other
+/// Walrus listeners on a node in memory that writes every topic ([GatewayLog#NODE]), and on other
 /// nodes that see the same metadata and write none.
 final class WalrusNodes implements AutoCloseable {
   static final NodeId OTHER = new NodeId(9);
 
-  final MemoryLog log = new MemoryLog();
+  final GatewayLog log = new GatewayLog();
   final LogFaults faults = new LogFaults();
   final MemoryCursors cursors = new MemoryCursors();
   private final Map<NodeId, PeerRpc.Handler> handlers = new HashMap<>();
@@ -56,8 +45,8 @@ final class WalrusNodes implements AutoCloseable {
 
   WalrusNodes(String config) throws IOException {
     this.config = config;
-    log.register(MemoryLog.NODE, "127.0.0.1", 1);
-    start(MemoryLog.NODE);
+    log.register(GatewayLog.NODE, "127.0.0.1", 1);
+    start(GatewayLog.NODE);
   }
 
   WalrusNodes() throws IOException {
@@ -94,9 +83,9 @@ final class WalrusNodes implements AutoCloseable {
 
   /// Ends the writer, whose cursors in memory are gone then, and starts another.
   void restartWriter() throws IOException {
-    gateway(MemoryLog.NODE).close();
-    side(MemoryLog.NODE).close();
-    start(MemoryLog.NODE);
+    gateway(GatewayLog.NODE).close();
+    side(GatewayLog.NODE).close();
+    start(GatewayLog.NODE);
   }
 
   /// What a node does for clients of all nodes.
@@ -117,7 +106,7 @@ final class WalrusNodes implements AutoCloseable {
   }
 
   WalrusClient client() throws IOException {
-    return new WalrusClient(address(MemoryLog.NODE));
+    return new WalrusClient(address(GatewayLog.NODE));
   }
 
   WalrusClient client(NodeId node) throws IOException {
@@ -132,92 +121,17 @@ final class WalrusNodes implements AutoCloseable {
   }
 
   /// The log as one of the nodes sees it.
-  private final class View implements LogService, Log {
-    private final Metrics metrics = new Metrics();
+  private final class View extends MemoryLogView {
     private final NodeId self;
 
     View(NodeId self) {
+      super(log, self);
       this.self = self;
-    }
-
-    @Override
-    public Log log() {
-      return this;
-    }
-
-    @Override
-    public @Nullable String nativeAddress(NodeId node) {
-      return null;
-    }
-
-    @Override
-    public CompletionStage<Boolean> awaitMetadata(NodeId node) {
-      return log.awaitMetadata(node);
-    }
-
-    @Override
-    public @Nullable PartitionReplica replica(Caller caller, PartitionId id) {
-      return null;
-    }
-
-    @Override
-    public Groups groups() {
-      return log.groups();
-    }
-
-    @Override
-    public Transactions transactions() {
-      return log.transactions();
-    }
-
-    @Override
-    public void provideGroups(Groups provided) {
-      throw new AssertionError("not used here");
-    }
-
-    @Override
-    public NodeId nodeId() {
-      return self;
     }
 
     @Override
     public boolean isLive(NodeId node) {
       return !node.equals(OTHER) || isOtherLive;
-    }
-
-    @Override
-    public MetadataState metadata() {
-      return log.metadata();
-    }
-
-    @Override
-    public void onMetadataChange(Runnable wake) {
-      log.onMetadataChange(wake);
-    }
-
-    @Override
-    public Admin admin() {
-      return log.admin();
-    }
-
-    @Override
-    public CompletionStage<Long> nextProducerId(Caller caller) {
-      return log.nextProducerId(caller);
-    }
-
-    @Override
-    public @Nullable PartitionLog partition(Caller caller, PartitionId id) {
-      return self.equals(MemoryLog.NODE) ? log.partition(caller, id) : null;
-    }
-
-    @Override
-    public Metrics metrics() {
-      return metrics;
-    }
-
-    @Override
-    public Security security() {
-      return Security.TRUSTED;
     }
 
     @Override
@@ -236,7 +150,7 @@ final class WalrusNodes implements AutoCloseable {
               self,
               request.duplicate(),
               bytes -> {
-                if (node.equals(MemoryLog.NODE)
+                if (node.equals(GatewayLog.NODE)
                     && !node.equals(self)
                     && answersToLose.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
                   answer.completeExceptionally(new TimeoutException("lost"));
