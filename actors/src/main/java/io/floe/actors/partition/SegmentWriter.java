@@ -27,13 +27,10 @@ import io.floe.consensus.replication.core.lifecycle.RollPolicy;
 import io.floe.consensus.replication.core.lifecycle.WriterEventQueue;
 import io.floe.consensus.replication.core.lifecycle.WriterHost;
 import io.floe.consensus.replication.core.lifecycle.WriterRules;
-import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.NodeId;
-import io.floe.model.StoreIncarnation;
 import io.floe.model.batch.BatchKind;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
-import io.floe.storage.DurabilityListener;
 import io.floe.storage.OpenSegment;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.StoreException;
@@ -125,8 +122,8 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
             isHot,
             settings.isSyncedLater());
     segment =
-        shared.store().open(spec, core.encodeProducers(), new StoreListener(context.getSelf()));
-    inbox = new Inbox(context.getSelf());
+        shared.store().open(spec, core.encodeProducers(), new StoreMessages(context.getSelf()));
+    inbox = new FollowerMessages(context.getSelf());
     WriterRules rules = WriterRules.SAFE;
     RollPolicy policy = new RollPolicy(settings, RollLimits.DEFAULT, rules);
     events = new WriterEventQueue(core, new CoreEffects());
@@ -664,56 +661,6 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
       if (reason == HaltReason.FENCED || reason == HaltReason.NO_QUORUM) {
         router.tell(new PartitionCommand.Ended(getContext().getSelf(), core.segment().id()));
       }
-    }
-  }
-
-  /// Turns the followers' frames into messages.
-  private record Inbox(ActorRef<SegmentWriterCommand> self) implements WriterInbox {
-    @Override
-    public void onAck(NodeId from, StoreIncarnation store, long incarnation, long endOffset) {
-      self.tell(
-          new SegmentWriterCommand.Followed(
-              from, new FollowerEvent.Acked(store, incarnation, endOffset)));
-    }
-
-    @Override
-    public void onMessage(NodeId from, ReplicationMessage.OfSegment message) {
-      switch (message) {
-        case ReplicationMessage.Nack m -> followed(from, new FollowerEvent.Nacked(m));
-        case ReplicationMessage.Status m -> followed(from, new FollowerEvent.StatusTold(m));
-        case ReplicationMessage.Fenced m -> followed(from, new FollowerEvent.FencedTold(m));
-        case ReplicationMessage.LeadershipReply m ->
-            self.tell(new SegmentWriterCommand.LeadershipAnswered(from, m));
-        default -> {}
-      }
-    }
-
-    private void followed(NodeId from, FollowerEvent event) {
-      self.tell(new SegmentWriterCommand.Followed(from, event));
-    }
-
-    @Override
-    public void onSession(NodeId peer, boolean isOpen) {
-      followed(
-          peer, isOpen ? new FollowerEvent.SessionOpened() : new FollowerEvent.SessionClosed());
-    }
-  }
-
-  /// Turns the callbacks of the store's thread into messages.
-  private record StoreListener(ActorRef<SegmentWriterCommand> self) implements DurabilityListener {
-    @Override
-    public void onDurable(long endOffset) {
-      self.tell(new SegmentWriterCommand.Durable(endOffset));
-    }
-
-    @Override
-    public void onSpace() {
-      self.tell(SegmentWriterCommand.Space.SPACE);
-    }
-
-    @Override
-    public void onFailed(StoreException cause) {
-      self.tell(new SegmentWriterCommand.Failed(cause));
     }
   }
 }
