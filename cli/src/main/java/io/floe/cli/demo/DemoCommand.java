@@ -21,14 +21,12 @@ import io.floe.cli.process.Launcher;
 import io.floe.cli.process.NodeProcess;
 import io.floe.cli.process.NodeProcessException;
 import io.floe.cli.process.ReadyLine;
+import io.floe.model.FileTrees;
 import io.floe.model.TemporaryDirectories;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -443,33 +441,10 @@ public final class DemoCommand implements Callable<Integer> {
 
   private void delete(Path directory) {
     try {
-      deleteTree(directory);
+      FileTrees.delete(directory);
     } catch (IOException e) {
       terminal.say("   Not everything could be deleted in " + directory + ": " + e.getMessage());
     }
-  }
-
-  private static void deleteTree(Path directory) throws IOException {
-    Files.walkFileTree(
-        directory,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-              throws IOException {
-            Files.delete(file);
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult postVisitDirectory(Path visited, @Nullable IOException failure)
-              throws IOException {
-            if (failure != null) {
-              throw failure;
-            }
-            Files.delete(visited);
-            return FileVisitResult.CONTINUE;
-          }
-        });
   }
 
   private static double seconds(Duration duration) {

@@ -133,7 +133,7 @@ public final class SealTriggers {
       agreed +=
           livenessView.isGood(replica) && heardThere != null && !heardThere.contains(lost) ? 1 : 0;
     }
-    return agreed >= recoveryQuorum(partition.last());
+    return agreed >= partition.last().recoveryQuorum();
   }
 
   /// Whether a writer that gets nothing acknowledged is to give its segment up: without the copies
@@ -162,7 +162,7 @@ public final class SealTriggers {
             .count();
     return isWriterFit
         && livenessView.goodOf(others) < last.ackQuorum()
-        && livenessView.goodOf(last.replicas()) >= recoveryQuorum(last)
+        && livenessView.goodOf(last.replicas()) >= last.recoveryQuorum()
         && fit >= Math.max(last.ackQuorum(), topic.ackQuorum(metadata.takerCount()));
   }
 
@@ -189,12 +189,7 @@ public final class SealTriggers {
 
   /// Of registered stores that are live.
   private boolean hasRecoveryQuorum(SegmentRecord segment) {
-    return livenessView.goodOf(segment.replicas()) >= recoveryQuorum(segment);
-  }
-
-  /// Qr = R - Qa + 1.
-  private static int recoveryQuorum(SegmentRecord segment) {
-    return segment.replicas().size() - segment.ackQuorum() + 1;
+    return livenessView.goodOf(segment.replicas()) >= segment.recoveryQuorum();
   }
 
   private void plan(PartitionId id, SegmentRecord last) {

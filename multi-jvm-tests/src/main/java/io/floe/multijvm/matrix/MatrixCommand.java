@@ -1,5 +1,6 @@
 package io.floe.multijvm.matrix;
 
+import io.floe.model.FileTrees;
 import io.floe.multijvm.check.Finding;
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.TestCluster;
@@ -20,12 +21,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -343,15 +342,7 @@ public final class MatrixCommand implements Callable<Integer> {
 
   private Path fresh(String name) throws IOException {
     Path place = directory.toAbsolutePath().resolve(name);
-    if (Files.exists(place)) {
-      List<Path> old;
-      try (Stream<Path> files = Files.walk(place)) {
-        old = files.sorted(Comparator.reverseOrder()).toList();
-      }
-      for (Path file : old) {
-        Files.delete(file);
-      }
-    }
+    FileTrees.delete(place);
     return Files.createDirectories(place);
   }
 }

@@ -54,6 +54,11 @@ public record SegmentRecord(
     return new SegmentRecord(id, epoch, baseOffset, writer, replicas, ackQuorum, other, rewritten);
   }
 
+  /// Qr = R − Qa + 1: so many fenced replicas include one of every ack quorum.
+  public int recoveryQuorum() {
+    return replicas.size() - ackQuorum + 1;
+  }
+
   public boolean isRewritten() {
     return rewritten != null;
   }

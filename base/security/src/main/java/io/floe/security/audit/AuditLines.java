@@ -1,6 +1,7 @@
 package io.floe.security.audit;
 
 import io.floe.api.Caller;
+import io.floe.model.CodePoints;
 import io.floe.model.NodeId;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -10,6 +11,9 @@ import java.util.Locale;
 
 /// The lines of the audit log. Their field names and values are an interface that later releases
 /// keep.
+///
+/// They are written without a JSON library, because `floe-client` includes this module and brings
+/// none.
 final class AuditLines {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
@@ -74,14 +78,10 @@ final class AuditLines {
     StringBuilder escaped = new StringBuilder();
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
-      switch (Character.getType(c)) {
-        case Character.CONTROL,
-            Character.FORMAT,
-            Character.LINE_SEPARATOR,
-            Character.PARAGRAPH_SEPARATOR,
-            Character.SURROGATE ->
-            escaped.append("\\u").append(HexFormat.of().toHexDigits(c));
-        default -> escaped.append(c == '"' || c == '\\' ? "\\" : "").append(c);
+      if (CodePoints.isPrintable(c)) {
+        escaped.append(c == '"' || c == '\\' ? "\\" : "").append(c);
+      } else {
+        escaped.append("\\u").append(HexFormat.of().toHexDigits(c));
       }
     }
     return escaped.toString();

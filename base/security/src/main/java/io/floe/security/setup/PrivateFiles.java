@@ -1,5 +1,6 @@
 package io.floe.security.setup;
 
+import io.floe.model.FileTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -63,7 +63,7 @@ public final class PrivateFiles {
         sync(temporary);
         Files.move(temporary, directory, StandardCopyOption.ATOMIC_MOVE);
       } finally {
-        deleteTree(temporary);
+        FileTrees.delete(temporary);
       }
       sync(parent);
     } catch (IOException e) {
@@ -77,7 +77,7 @@ public final class PrivateFiles {
       if (Files.isDirectory(place)) {
         try (var leftovers = Files.newDirectoryStream(place, TEMPORARY_PREFIX + "*")) {
           for (Path leftover : leftovers) {
-            deleteTree(leftover);
+            FileTrees.delete(leftover);
           }
         } catch (IOException e) {
           throw new UncheckedIOException(e);
@@ -97,7 +97,7 @@ public final class PrivateFiles {
         }
       }
     } finally {
-      deleteTree(temporary);
+      FileTrees.delete(temporary);
     }
     sync(directory);
   }
@@ -111,16 +111,6 @@ public final class PrivateFiles {
       }
     }
     throw new FileAlreadyExistsException(directory.toString());
-  }
-
-  private static void deleteTree(Path directory) throws IOException {
-    if (Files.exists(directory)) {
-      try (Stream<Path> all = Files.walk(directory)) {
-        for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(each);
-        }
-      }
-    }
   }
 
   static void delete(Path file) {

@@ -1,13 +1,11 @@
 package io.floe.gateway.group;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
-import io.floe.model.InvalidSettingsException;
+import io.floe.gateway.settings.SettingsReader;
 import io.floe.model.metadata.MetadataLimits;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -42,66 +40,41 @@ public record GroupSettings(
   ///
   /// @throws IllegalArgumentException with all mistakes
   public static GroupSettings of(Config config) {
-    Config groups = config.getConfig("floe.groups");
-    List<String> mistakes = new ArrayList<>();
-    int partitions = number(groups, "partitions", 1, 10_000, mistakes);
-    int replicas =
-        number(groups, "replication-factor", 1, MetadataLimits.REPLICATION_FACTOR_MAX, mistakes);
-    long checkpointBytes = bytes(groups, "checkpoint-bytes", 1 << 10, mistakes);
-    boolean skipsDamage = flag(groups, "skip-damage", mistakes);
-    Duration heartbeat = duration(groups, "rebalance-heartbeat-interval", mistakes);
-    Map<String, Object> kafka = kafka(groups, mistakes);
-    if (!mistakes.isEmpty()) {
-      throw new InvalidSettingsException("floe.groups", mistakes);
-    }
-    return new GroupSettings(partitions, replicas, checkpointBytes, skipsDamage, heartbeat, kafka);
+    return new Reader(config).read();
   }
 
-  private static int number(Config config, String name, int min, int max, List<String> mistakes) {
-    try {
-      int value = config.getInt(name);
-      if (value < min || value > max) {
-        mistakes.add(name + " is " + value + ", not from " + min + " to " + max);
-      }
-      return value;
-    } catch (ConfigException e) {
-      mistakes.add(name + ": " + e.getMessage());
-      return min;
+  private static final class Reader extends SettingsReader {
+    Reader(Config root) {
+      super(root, "floe.groups");
     }
-  }
 
-  private static long bytes(Config config, String name, long min, List<String> mistakes) {
-    try {
-      long value = config.getBytes(name);
+    GroupSettings read() {
+      GroupSettings settings =
+          new GroupSettings(
+              number("partitions", 1, 10_000),
+              number("replication-factor", 1, MetadataLimits.REPLICATION_FACTOR_MAX),
+              bytesAtLeast("checkpoint-bytes", 1 << 10),
+              flag("skip-damage"),
+              notNegative("rebalance-heartbeat-interval"),
+              kafka(config, mistakes));
+      requireNoMistakes();
+      return settings;
+    }
+
+    private long bytesAtLeast(String key, long min) {
+      long value = value(key, config::getBytes, min);
       if (value < min) {
-        mistakes.add(name + " is " + value + " bytes, at least " + min + " are needed");
+        mistakes.add(key + " is " + value + " bytes, at least " + min + " are needed");
       }
       return value;
-    } catch (ConfigException e) {
-      mistakes.add(name + ": " + e.getMessage());
-      return min;
     }
-  }
 
-  private static Duration duration(Config config, String name, List<String> mistakes) {
-    try {
-      Duration value = config.getDuration(name);
+    private Duration notNegative(String key) {
+      Duration value = value(key, config::getDuration, Duration.ZERO);
       if (value.isNegative()) {
-        mistakes.add(name + " is " + config.getString(name) + ", it must not be negative");
+        mistakes.add(key + " is " + config.getString(key) + ", it must not be negative");
       }
       return value;
-    } catch (ConfigException e) {
-      mistakes.add(name + ": " + e.getMessage());
-      return Duration.ZERO;
-    }
-  }
-
-  private static boolean flag(Config config, String name, List<String> mistakes) {
-    try {
-      return config.getBoolean(name);
-    } catch (ConfigException e) {
-      mistakes.add(name + ": " + e.getMessage());
-      return false;
     }
   }
 

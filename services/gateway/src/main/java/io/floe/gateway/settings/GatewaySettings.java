@@ -1,7 +1,6 @@
 package io.floe.gateway.settings;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
 import io.floe.api.spi.AdvertisedAddress;
 import io.floe.gateway.kafka.session.FetchSessionSettings;
 import io.floe.gateway.network.NetworkSettings;
@@ -9,7 +8,6 @@ import io.floe.model.InvalidSettingsException;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.security.settings.ListenerSecurity;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,15 +58,12 @@ public record GatewaySettings(
     return Objects.requireNonNull(security.get(listener), listener);
   }
 
-  /// Collects the mistakes of all settings, so that they can be fixed at once.
-  private static final class Reader {
+  private static final class Reader extends SettingsReader {
     private final Config root;
-    private final Config config;
-    private final List<String> mistakes = new ArrayList<>();
 
     Reader(Config root) {
+      super(root, SECTION);
       this.root = root;
-      this.config = root.getConfig(SECTION);
     }
 
     GatewaySettings read(String nodeHost, boolean isOn) {
@@ -120,9 +115,7 @@ public record GatewaySettings(
               number("default-partitions", 1, MetadataLimits.TOPIC_PARTITIONS_MAX),
               number("default-replication-factor", 1, MetadataLimits.REPLICATION_FACTOR_MAX),
               root.withOnlyPath("floe.compaction"));
-      if (!mistakes.isEmpty()) {
-        throw new InvalidSettingsException(SECTION, mistakes);
-      }
+      requireNoMistakes();
       return settings;
     }
 
@@ -155,45 +148,6 @@ public record GatewaySettings(
 
     private static int orElse(int value, Supplier<Integer> other) {
       return value == 0 ? other.get() : value;
-    }
-
-    private <T extends Comparable<T>> T checked(
-        String name, Supplier<T> read, T min, T max, String unit) {
-      try {
-        T value = read.get();
-        if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
-          mistakes.add(name + " is " + value + unit + ", not from " + min + " to " + max);
-        }
-        return value;
-      } catch (ConfigException e) {
-        mistakes.add(name + ": " + e.getMessage());
-        return min;
-      }
-    }
-
-    private int number(String name, int min, int max) {
-      return checked(name, () -> config.getInt(name), min, max, "");
-    }
-
-    private int bytes(String name, int min, int max) {
-      return (int) longBytes(name, min, max);
-    }
-
-    private long longBytes(String name, long min, long max) {
-      return checked(name, () -> config.getBytes(name), min, max, " bytes");
-    }
-
-    private Duration duration(String name, Duration min, Duration max) {
-      return checked(name, () -> config.getDuration(name), min, max, "");
-    }
-
-    private boolean flag(String name) {
-      try {
-        return config.getBoolean(name);
-      } catch (ConfigException e) {
-        mistakes.add(name + ": " + e.getMessage());
-        return false;
-      }
     }
   }
 }

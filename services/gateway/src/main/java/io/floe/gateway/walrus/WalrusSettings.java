@@ -1,12 +1,9 @@
 package io.floe.gateway.walrus;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
-import io.floe.model.InvalidSettingsException;
+import io.floe.gateway.settings.SettingsReader;
 import io.floe.model.metadata.MetadataLimits;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 
 /// The settings of the Walrus listener. Meanings, units, defaults and reasons stand in
 /// `reference.conf`, under `floe.walrus`.
@@ -24,7 +21,7 @@ public record WalrusSettings(
 
   /// Reads `floe.walrus` of a resolved configuration.
   public static WalrusSettings of(Config config) {
-    return new Reader(config.getConfig("floe.walrus")).read();
+    return new Reader(config).read();
   }
 
   /// Whether there is to be a listener.
@@ -32,64 +29,24 @@ public record WalrusSettings(
     return !listen.isEmpty();
   }
 
-  private static final class Reader {
-    private final Config config;
-    private final List<String> mistakes = new ArrayList<>();
-
-    Reader(Config config) {
-      this.config = config;
+  private static final class Reader extends SettingsReader {
+    Reader(Config root) {
+      super(root, "floe.walrus");
     }
 
     WalrusSettings read() {
       WalrusSettings settings =
           new WalrusSettings(
-              text("listen"),
-              (int) number("connections-max", 1, 100_000),
+              value("listen", config::getString, ""),
+              (int) longNumber("connections-max", 1, 100_000),
               duration("idle-timeout", Duration.ofSeconds(1), Duration.ofDays(20)),
               duration("transfer-timeout", Duration.ofMillis(100), Duration.ofDays(1)),
               duration("command-timeout", Duration.ofMillis(100), Duration.ofMinutes(10)),
               duration("receipt-grace", Duration.ZERO, Duration.ofSeconds(10)),
-              number("segment-records", 1, Long.MAX_VALUE),
-              (int) number("replication-factor", 1, MetadataLimits.REPLICATION_FACTOR_MAX));
-      if (!mistakes.isEmpty()) {
-        throw new InvalidSettingsException("floe.walrus", mistakes);
-      }
+              longNumber("segment-records", 1, Long.MAX_VALUE),
+              (int) longNumber("replication-factor", 1, MetadataLimits.REPLICATION_FACTOR_MAX));
+      requireNoMistakes();
       return settings;
-    }
-
-    private String text(String name) {
-      try {
-        return config.getString(name);
-      } catch (ConfigException e) {
-        mistakes.add(name + ": " + e.getMessage());
-        return "";
-      }
-    }
-
-    private long number(String name, long min, long max) {
-      try {
-        long value = config.getLong(name);
-        if (value < min || value > max) {
-          mistakes.add(name + " is " + value + ", not from " + min + " to " + max);
-        }
-        return value;
-      } catch (ConfigException e) {
-        mistakes.add(name + ": " + e.getMessage());
-        return min;
-      }
-    }
-
-    private Duration duration(String name, Duration min, Duration max) {
-      try {
-        Duration value = config.getDuration(name);
-        if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
-          mistakes.add(name + " is " + value + ", not from " + min + " to " + max);
-        }
-        return value;
-      } catch (ConfigException e) {
-        mistakes.add(name + ": " + e.getMessage());
-        return min;
-      }
     }
   }
 }

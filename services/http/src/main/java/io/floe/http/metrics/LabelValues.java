@@ -1,5 +1,6 @@
 package io.floe.http.metrics;
 
+import io.floe.model.CodePoints;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -34,15 +35,7 @@ final class LabelValues {
   }
 
   private static boolean isPlain(int codePoint) {
-    return switch (Character.getType(codePoint)) {
-      case Character.CONTROL,
-          Character.FORMAT,
-          Character.SURROGATE,
-          Character.LINE_SEPARATOR,
-          Character.PARAGRAPH_SEPARATOR ->
-          false;
-      default -> codePoint != MARK;
-    };
+    return CodePoints.isPrintable(codePoint) && codePoint != MARK;
   }
 
   private static String hash(String name) {
