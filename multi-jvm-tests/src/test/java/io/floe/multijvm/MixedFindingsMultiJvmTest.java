@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 final class MixedFindingsMultiJvmTest {
   private static final ClusterOptions OPTIONS =
-      new ClusterOptions(2, Map.of(), List.of(), Map.of(), false, false)
+      new ClusterOptions(2, Map.of(), List.of(), false, false)
           .with("floe.native.security.tls", "on")
           .with("floe.partition.transaction-warning", "1ms")
           .with("floe.compaction.disk-reserve", "1EiB")

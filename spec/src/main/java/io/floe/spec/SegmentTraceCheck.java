@@ -8,17 +8,11 @@ import java.util.List;
 public final class SegmentTraceCheck {
   private SegmentTraceCheck() {}
 
-  /// Checks a trace with 2 GiB of heap.
-  ///
-  /// @param lines of an NDJSON trace in the order in which things happened
-  /// @throws MalformedTrace when a line cannot be read
-  public static Verdict check(List<String> lines) {
-    return check(lines, 2048);
-  }
-
   /// Checks a trace.
   ///
+  /// @param lines of an NDJSON trace in the order in which things happened
   /// @param heapMegabytes of the JVM that TLC runs in
+  /// @throws MalformedTrace when a line cannot be read
   public static Verdict check(List<String> lines, int heapMegabytes) {
     SegmentTraceModule module = new SegmentTraceModule(lines);
     try (Tlc tlc = new Tlc(heapMegabytes, line -> {})) {

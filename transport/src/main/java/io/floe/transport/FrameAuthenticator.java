@@ -22,11 +22,6 @@ abstract sealed class FrameAuthenticator {
   /// Bytes that the seal adds to a frame.
   abstract int tagBytes();
 
-  /// Whether the payload is changed on its way, so that it must be copied.
-  boolean isSecret() {
-    return false;
-  }
-
   /// The other end knows key updates. Call it before a second thread uses this object.
   void enableKeyUpdates() {}
 
@@ -137,11 +132,6 @@ abstract sealed class FrameAuthenticator {
     @Override
     int tagBytes() {
       return TAG_BYTES;
-    }
-
-    @Override
-    boolean isSecret() {
-      return true;
     }
 
     @Override

@@ -450,9 +450,4 @@ final class RepairTask implements RepairEffects {
     }
     end(isListed);
   }
-
-  /// Nothing is to be answered any more.
-  void close() {
-    abort();
-  }
 }

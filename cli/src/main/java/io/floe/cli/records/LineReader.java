@@ -27,11 +27,6 @@ final class LineReader {
     return lineNumber;
   }
 
-  /// Whether a call of [#next()] would wait for input.
-  boolean wouldWait() throws IOException {
-    return position == limit && in.available() == 0;
-  }
-
   /// The next line, or null at the end. A last line without a line feed counts.
   byte @Nullable [] next() throws IOException {
     ByteArrayOutputStream head = null;

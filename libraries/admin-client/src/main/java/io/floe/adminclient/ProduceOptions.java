@@ -42,10 +42,6 @@ public record ProduceOptions(
     return new ProduceOptions(acks, newCompression, linger, timeout);
   }
 
-  public ProduceOptions withLinger(Duration newLinger) {
-    return new ProduceOptions(acks, compression, newLinger, timeout);
-  }
-
   public ProduceOptions withTimeout(Duration newTimeout) {
     return new ProduceOptions(acks, compression, linger, newTimeout);
   }

@@ -1,10 +1,8 @@
 package io.floe.multijvm.cluster;
 
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /// How the nodes of a test cluster are started.
 ///
@@ -13,12 +11,10 @@ import java.util.TreeMap;
 /// @param javaOptions of each node's JVM; `%NODE%` is its id
 /// @param hasFaultyDisks whether [TestCluster#diskFaults] works
 /// @param isSecured as [ClusterSecurity] describes; clients then need [TestCluster#endpoint]
-/// @param dataDirs of nodes that shall not have theirs below the run's directory
 public record ClusterOptions(
     int seedCount,
     Map<String, String> settings,
     List<String> javaOptions,
-    Map<Integer, Path> dataDirs,
     boolean hasFaultyDisks,
     boolean isSecured) {
   /// With this system property `true`, clusters are secured.
@@ -27,7 +23,6 @@ public record ClusterOptions(
   public ClusterOptions {
     settings = Map.copyOf(settings);
     javaOptions = List.copyOf(javaOptions);
-    dataDirs = Map.copyOf(dataDirs);
     if (seedCount < 1) {
       throw new IllegalArgumentException(seedCount + " seeds");
     }
@@ -35,32 +30,26 @@ public record ClusterOptions(
 
   public static ClusterOptions of(int seedCount) {
     return new ClusterOptions(
-        seedCount, Map.of(), List.of(), Map.of(), false, Boolean.getBoolean(SECURE_PROPERTY));
+        seedCount, Map.of(), List.of(), false, Boolean.getBoolean(SECURE_PROPERTY));
   }
 
   public ClusterOptions with(String key, String value) {
     Map<String, String> more = new LinkedHashMap<>(settings);
     more.put(key, value);
-    return new ClusterOptions(seedCount, more, javaOptions, dataDirs, hasFaultyDisks, isSecured);
+    return new ClusterOptions(seedCount, more, javaOptions, hasFaultyDisks, isSecured);
   }
 
   public ClusterOptions withJavaOptions(String... options) {
     List<String> more = new java.util.ArrayList<>(javaOptions);
     more.addAll(List.of(options));
-    return new ClusterOptions(seedCount, settings, more, dataDirs, hasFaultyDisks, isSecured);
+    return new ClusterOptions(seedCount, settings, more, hasFaultyDisks, isSecured);
   }
 
   public ClusterOptions withFaultyDisks() {
-    return new ClusterOptions(seedCount, settings, javaOptions, dataDirs, true, isSecured);
+    return new ClusterOptions(seedCount, settings, javaOptions, true, isSecured);
   }
 
   public ClusterOptions secured() {
-    return new ClusterOptions(seedCount, settings, javaOptions, dataDirs, hasFaultyDisks, true);
-  }
-
-  public ClusterOptions withDataDir(int node, Path directory) {
-    Map<Integer, Path> more = new TreeMap<>(dataDirs);
-    more.put(node, directory);
-    return new ClusterOptions(seedCount, settings, javaOptions, more, hasFaultyDisks, isSecured);
+    return new ClusterOptions(seedCount, settings, javaOptions, hasFaultyDisks, true);
   }
 }

@@ -239,10 +239,6 @@ public final class NodeView implements AutoCloseable {
       Matcher matcher = SEALING.matcher(state);
       return matcher.lookingAt() ? Integer.parseInt(matcher.group(1)) : -1;
     }
-
-    public boolean isSealed() {
-      return state.startsWith("sealed");
-    }
   }
 
   /// The newest segment of each partition of some topics, as this node knows it. It answers without

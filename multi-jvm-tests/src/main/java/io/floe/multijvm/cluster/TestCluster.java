@@ -85,8 +85,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public Path dataDir(int id) {
-    Path given = options.dataDirs().get(id);
-    return given == null ? directory.resolve("node-" + id) : given;
+    return directory.resolve("node-" + id);
   }
 
   /// The file by which a node's disk can be made to fail, as [DiskFaults] reads it; none when the

@@ -36,9 +36,4 @@ public final class Networks {
   private static boolean mayMakeNamespaces() {
     return Programs.succeeds("unshare", "-n", "true");
   }
-
-  /// Whether this process could, if it were started anew as root of a user namespace.
-  public static boolean couldInUserNamespace() {
-    return !mayMakeNamespaces() && Programs.succeeds("unshare", "-Urnm", "true");
-  }
 }

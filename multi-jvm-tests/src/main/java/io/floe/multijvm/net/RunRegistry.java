@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/// What this process started outside of itself: node processes, namespaces, mounts. It ends all of
-/// it when the process ends. What a process could not end because it was killed, the next one does
+/// What this process started outside of itself: node processes and namespaces. It ends all of it
+/// when the process ends. What a process could not end because it was killed, the next one does
 /// before it begins: a process is only taken for a left-over when its id and its time of start are
 /// those that were written down, and nobody's name is guessed.
 ///
@@ -76,11 +76,6 @@ public final class RunRegistry {
     note("processes", pid + "-" + startOf(pid));
   }
 
-  /// Writes down a directory that was just mounted.
-  public void mounted(Path mountPoint) {
-    note("mounts", mountPoint.toString());
-  }
-
   private synchronized void note(String file, String line) {
     try {
       Files.writeString(
@@ -104,11 +99,6 @@ public final class RunRegistry {
       for (String process : noted("processes")) {
         if (isAlive(process)) {
           kill(pidIn(process));
-        }
-      }
-      for (String mount : noted("mounts")) {
-        if (Programs.succeeds("mountpoint", "-q", mount)) {
-          attempt(problems, "umount", "-l", mount);
         }
       }
       if (Files.isDirectory(NETNS)) {

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -36,7 +35,6 @@ final class LogReader {
   private final Endpoint bootstrap;
   private final History history;
   private final List<TopicPartition> partitions;
-  private final Map<TopicPartition, Long> positions = new ConcurrentHashMap<>();
   private final Set<Finding> findings = new HashSet<>();
   private final Thread thread;
   private volatile boolean isStopped;
@@ -121,13 +119,7 @@ final class LogReader {
       List<ConsumerRecord<byte[], byte[]>> records = polled.records(partition);
       long operation = history.invoke(process, 0, LogCheck.POLL, partition.toString(), "");
       history.ok(operation, text(records));
-      positions.put(partition, records.getLast().offset() + 1);
     }
-  }
-
-  /// Where the reader is in a partition.
-  long position(TopicPartition partition) {
-    return positions.getOrDefault(partition, 0L);
   }
 
   List<Finding> close() throws InterruptedException {

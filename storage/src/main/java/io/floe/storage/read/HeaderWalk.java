@@ -45,12 +45,7 @@ final class HeaderWalk {
     this.maxTimestamp = entry.maxTimestampBefore();
   }
 
-  /// Header of the batch that was looked at.
-  ByteBuffer header() {
-    return header;
-  }
-
-  /// As [#header], but all of a marker, whose record tells a commit from an abort.
+  /// The current batch's header, but all of a marker, whose record tells a commit from an abort.
   ///
   /// Errors: DAMAGED when a marker does not match its checksum.
   ByteBuffer headerOrMarker() throws IOException, StoreException {

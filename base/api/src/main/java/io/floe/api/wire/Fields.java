@@ -82,11 +82,6 @@ final class Fields {
       return int64(producer.id()).int16(producer.epoch());
     }
 
-    Writer raw(ByteBuffer value) {
-      room(value.remaining()).put(value.duplicate());
-      return this;
-    }
-
     ByteBuffer done() {
       return bytes.flip();
     }

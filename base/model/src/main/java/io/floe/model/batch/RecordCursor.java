@@ -228,10 +228,6 @@ public final class RecordCursor {
     return baseOffset + offsetDelta;
   }
 
-  public int offsetDelta() {
-    return offsetDelta;
-  }
-
   /// The producer's time, or the log's if the batch carries that.
   public long timestamp() {
     return isLogAppendTime ? appendTime : baseTimestamp + timestampDelta;

@@ -76,10 +76,6 @@ public final class FollowerSender {
     toldHighWatermark = baseOffset;
   }
 
-  public ReplicaId follower() {
-    return follower;
-  }
-
   /// What is to be sent next.
   public long nextOffset() {
     return nextOffset;

@@ -1,7 +1,6 @@
 package io.floe.consensus.replication.core;
 
 import io.floe.consensus.BrokenInvariant;
-import io.floe.consensus.isolation.IsolationRules;
 import io.floe.consensus.isolation.OutcomeList;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.bytes.FormatVersion;
@@ -154,11 +153,6 @@ public final class ProducerState {
   /// Makes this the table at the base of a segment: the outcomes of the previous one are dropped.
   public void beginSegment() {
     outcomes = outcomes.next(endOffset);
-  }
-
-  /// As [#beginSegment()], with other rules from now on.
-  public void beginSegment(IsolationRules rules) {
-    outcomes = outcomes.next(endOffset, rules);
   }
 
   /// Judges a batch that a producer sent: [#NEW], [#OUT_OF_ORDER], [#FENCED], [#FORGOTTEN], or the

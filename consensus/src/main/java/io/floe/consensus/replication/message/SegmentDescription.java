@@ -54,9 +54,4 @@ public record SegmentDescription(
         segment.replicas(),
         segment.ackQuorum());
   }
-
-  /// Qr = R − Qa + 1: so many fenced replicas meet every ack quorum.
-  public int recoveryQuorum() {
-    return replicas.size() - ackQuorum + 1;
-  }
 }

@@ -79,7 +79,6 @@ final class CoordinatorLeadership {
   private final TopicPartition name;
   private final PartitionLog log;
   private final LimitRefusals refusals;
-  private final int epoch;
   private final long producerId;
   private final long checkpointBytes;
   private final LatestValues latest;
@@ -129,7 +128,6 @@ final class CoordinatorLeadership {
       TopicPartition name,
       PartitionLog log,
       LimitRefusals refusals,
-      int epoch,
       long producerId,
       long endOffset,
       LatestValues latest,
@@ -141,7 +139,6 @@ final class CoordinatorLeadership {
     this.name = name;
     this.log = log;
     this.refusals = refusals;
-    this.epoch = epoch;
     this.producerId = producerId;
     this.latest = latest;
     this.transactions = transactions;
@@ -152,10 +149,6 @@ final class CoordinatorLeadership {
     answeredOffset = endOffset;
     runtimeOffset = endOffset;
     sinceCheckpointBytes = loadedBytes;
-  }
-
-  int epoch() {
-    return epoch;
   }
 
   OpenTransactions transactions() {

@@ -214,7 +214,6 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
             name,
             as.log(),
             log.refusals(),
-            as.epoch(),
             producerId,
             end,
             loaded.latest(),

@@ -20,9 +20,4 @@ public record ApiRequest(
   public ApiRequest(Caller caller, String method, String target, String mediaType, byte[] body) {
     this(caller, method, target, mediaType, body, null);
   }
-
-  /// A request without a body.
-  public static ApiRequest of(Caller caller, String method, String target) {
-    return new ApiRequest(caller, method, target, "", new byte[0]);
-  }
 }

@@ -84,20 +84,11 @@ public final class RepairCore {
     hasBadTail = start.recordedEnd() > start.durableEnd();
   }
 
-  public SegmentDescription segment() {
-    return segment;
-  }
-
   public RepairState state() {
     return state;
   }
 
-  /// What was written; may be unsynced.
-  public long acceptedEnd() {
-    return acceptedEnd;
-  }
-
-  /// Chain digest at [#acceptedEnd()].
+  /// Chain digest at the end of what was written.
   public long acceptedDigest() {
     return acceptedDigest;
   }

@@ -121,10 +121,6 @@ public final class ReplicaCore {
     }
   }
 
-  public SegmentDescription segment() {
-    return segment;
-  }
-
   public ReplicaState state() {
     return state;
   }

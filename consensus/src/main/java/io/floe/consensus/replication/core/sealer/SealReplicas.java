@@ -52,10 +52,6 @@ final class SealReplicas {
     return reports.get(replica);
   }
 
-  boolean isAllIn() {
-    return reports.size() == segment.replicas().size();
-  }
-
   /// The largest offset that any copy may hold, as far as was reported.
   long highestKnown() {
     long highest = segment.baseOffset();
