@@ -1,6 +1,5 @@
 package io.floe.cli;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -103,18 +102,11 @@ final class ArchitectureTest {
   }
 
   /// Module by module, because offered types keep their package when they change module. Cycles
-  /// between modules are impossible. The one exception is the offered package `io.floe.client`,
-  /// which holds both the entry points that call its internals and the types that those use.
+  /// between modules are impossible.
   @ParameterizedTest
   @MethodSource("modules")
   void hasNoPackageCycles(String module) {
-    slices()
-        .matching("io.floe.(**)")
-        .should()
-        .beFreeOfCycles()
-        .ignoreDependency(
-            resideInAPackage("io.floe.client"), resideInAPackage("io.floe.client.internal.."))
-        .check(FLOE.that(areIn(module)));
+    slices().matching("io.floe.(**)").should().beFreeOfCycles().check(FLOE.that(areIn(module)));
   }
 
   @Test
