@@ -339,7 +339,7 @@ public final class Doctor {
 
   private void open(TopicRecord topic, PartitionId id, SegmentRecord last) {
     int good = livenessView.goodOf(last.replicas());
-    int recoveryQuorum = last.replicas().size() - last.ackQuorum() + 1;
+    int recoveryQuorum = last.recoveryQuorum();
     boolean isWritten =
         last.state() instanceof SegmentState.Open
             && livenessView.isLive(last.writer().node())
@@ -422,7 +422,7 @@ public final class Doctor {
   /// A node is not safe to stop if too few in-sync replicas would remain. A lagging replica does
   /// not count, because it may need to catch up from that very node.
   private void excludeFromSafeToStop(TopicRecord topic, SegmentRecord last, boolean isWritten) {
-    int recoveryQuorum = last.replicas().size() - last.ackQuorum() + 1;
+    int recoveryQuorum = last.recoveryQuorum();
     int ackQuorum = topic.ackQuorum(metadata.takerCount());
     List<ReplicaId> inSync =
         isWritten && !status.isKnown(last.writer().node())
