@@ -25,6 +25,8 @@ final class UserPagesTest {
 
   private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\"[^\"]*\"|\\S)+");
   private static final Pattern METRIC = Pattern.compile("(?<![\\w:/-])floe_[a-z_]+");
+  private static final Pattern COMMIT_OR_TEST =
+      Pattern.compile("\\b(?=[a-f]*\\d)(?=\\d*[a-f])[0-9a-f]{7,12}\\b|\\b[A-Z]\\w+Test\\b");
   private static final CommandLine FLOE = Floe.commandLine();
 
   @Test
@@ -65,6 +67,14 @@ final class UserPagesTest {
       assertThat(page.matches(METRIC))
           .as(page.name())
           .allMatch(name -> metrics.stream().anyMatch(metric -> metric.startsWith(name)));
+    }
+  }
+
+  @Test
+  void noPageNamesACommitOrATestClass() throws IOException {
+    for (UserPage page : UserPage.all()) {
+      // Samples may have ids, and a reader's own test.
+      assertThat(page.withoutBlocks("", "java").matches(COMMIT_OR_TEST)).as(page.name()).isEmpty();
     }
   }
 
