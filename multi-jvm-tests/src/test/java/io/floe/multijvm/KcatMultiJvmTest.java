@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// kcat, and with it librdkafka: a client that shares no code with Kafka's own.
+@Tag("full")
 final class KcatMultiJvmTest {
   @RegisterExtension static final SharedNode NODE = new SharedNode();
   @TempDir static Path sharedDir;
@@ -109,7 +110,6 @@ final class KcatMultiJvmTest {
   }
 
   @Test
-  @Tag("full")
   void aGroupGoesOnWhereItWasAlsoAfterAKill() throws Exception {
     kcat("a\nb\nc\n", "-P", "-t", "t").ok();
     assertThat(group(3)).containsExactlyInAnyOrder("a", "b", "c");

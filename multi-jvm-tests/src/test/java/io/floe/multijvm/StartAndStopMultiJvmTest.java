@@ -117,6 +117,7 @@ final class StartAndStopMultiJvmTest {
   }
 
   @Test
+  @Tag("full")
   void refusesToStartWithoutAJvmFlagInsteadOfHanging() throws Exception {
     Path root = Launcher.home();
     String classPath =

@@ -10,9 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.Diagnostic;
 import javax.tools.DiagnosticCollector;
@@ -20,6 +23,7 @@ import javax.tools.JavaCompiler;
 import javax.tools.JavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,12 +34,26 @@ import org.junit.jupiter.params.provider.MethodSource;
 ///
 /// As a part of each compilation, the checkers would be loaded and warmed up some fifty times, and
 /// every test and every user's build would wait for them. Here they are on the JVM's class path.
+///
+/// The files of the last release have passed Error Prone, so only the full suite gives them to it
+/// again. NullAway always checks all main code, since a change can make an unchanged caller wrong.
 final class ErrorProneTest {
   private static final Path ROOT = Path.of(System.getProperty("floe.root"));
   private static final Pattern MODULE = Pattern.compile("<module>(.+)</module>");
   private static final Pattern RELEASE = Pattern.compile("<maven\\.compiler\\.release>(\\d+)<");
   private static final String THIS_CLASS_PATH = System.getProperty("java.class.path");
   private static final String THIS_RELEASE = Integer.toString(Runtime.version().feature());
+  private static final String LAST_RELEASE = "f6c97e7d";
+
+  private static ReleasedSources released;
+
+  @BeforeAll
+  static void readTheLastRelease() throws Exception {
+    released =
+        Boolean.getBoolean("floe.test.full")
+            ? ReleasedSources.NONE
+            : ReleasedSources.of(ROOT, LAST_RELEASE);
+  }
 
   static Stream<String> modules() throws IOException {
     String only = System.getProperty("floe.checks.module");
@@ -52,47 +70,91 @@ final class ErrorProneTest {
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void findsNothingIn(String name) throws IOException {
     Path module = ROOT.resolve(name);
-    Path dependencies = module.resolve("target/checks-classpath");
     String classPath =
-        module.resolve("target/classes") + File.pathSeparator + Files.readString(dependencies);
+        String.join(
+            File.pathSeparator,
+            module.resolve("target/classes").toString(),
+            module.resolve("target/test-classes").toString(),
+            Files.readString(module.resolve("target/checks-classpath")));
     Matcher own = RELEASE.matcher(Files.readString(module.resolve("pom.xml")));
-    String release = own.find() ? own.group(1) : THIS_RELEASE;
 
-    List<String> main = findings(module.resolve("src/main/java"), classPath, release, true);
-    List<String> tests = findings(module.resolve("src/test/java"), classPath, THIS_RELEASE, false);
-
-    assertThat(Stream.concat(main.stream(), tests.stream())).as(name).isEmpty();
+    assertThat(findings(module, classPath, own.find() ? own.group(1) : THIS_RELEASE, released))
+        .as(name)
+        .isEmpty();
   }
 
   @Test
-  void findsPlantedMistakes(@TempDir Path sources) throws IOException {
-    Files.writeString(
-        sources.resolve("Planted.java"),
-        """
-        package planted;
+  void findsPlantedMistakes(@TempDir Path module) throws IOException {
+    plantMistakes(module);
 
-        @org.jspecify.annotations.NullMarked
-        class Planted {
-          private int count;
+    assertThat(findings(module, THIS_CLASS_PATH, THIS_RELEASE, released))
+        .satisfiesExactlyInAnyOrder(
+            finding -> assertThat(finding).contains("main/java/Planted.java:5: [UnusedVariable]"),
+            finding -> assertThat(finding).contains("main/java/Planted.java:8: [NullAway]"),
+            finding -> assertThat(finding).contains("test/java/Planted.java:5: [UnusedVariable]"));
+  }
 
-          String name() {
-            return null;
-          }
-        }
-        """);
+  @Test
+  void checksOnlyNullnessInReleasedSources(@TempDir Path module) throws IOException {
+    plantMistakes(module);
+    // What `git hash-object` prints for the planted file.
+    ReleasedSources planted =
+        new ReleasedSources(Set.of("8af001699a7df85c482c0ef557fbfaabbf6fe049"));
 
-    assertThat(findings(sources, THIS_CLASS_PATH, THIS_RELEASE, true))
-        .anyMatch(finding -> finding.contains("Planted.java:5: [UnusedVariable]"))
-        .anyMatch(finding -> finding.contains("Planted.java:8: [NullAway]"));
-    assertThat(findings(sources, THIS_CLASS_PATH, THIS_RELEASE, false))
+    assertThat(findings(module, THIS_CLASS_PATH, THIS_RELEASE, planted))
         .singleElement()
         .asString()
-        .contains("[UnusedVariable]");
+        .contains("main/java/Planted.java:8: [NullAway]");
+  }
+
+  @Test
+  void countsNothingAsReleasedWithoutTheCommit(@TempDir Path empty) throws Exception {
+    assertThat(ReleasedSources.of(empty, LAST_RELEASE).objectIds()).isEmpty();
+  }
+
+  private static void plantMistakes(Path module) throws IOException {
+    for (String sources : List.of("src/main/java", "src/test/java")) {
+      Files.writeString(
+          Files.createDirectories(module.resolve(sources)).resolve("Planted.java"),
+          """
+          package planted;
+
+          @org.jspecify.annotations.NullMarked
+          class Planted {
+            private int count;
+
+            String name() {
+              return null;
+            }
+          }
+          """);
+    }
   }
 
   private static List<String> findings(
-      Path sources, String classPath, String release, boolean checksNullness) throws IOException {
-    if (!Files.isDirectory(sources)) {
+      Path module, String classPath, String release, ReleasedSources released) throws IOException {
+    Map<Boolean, List<Path>> main = byBeingIn(released, module.resolve("src/main/java"));
+    Map<Boolean, List<Path>> tests = byBeingIn(released, module.resolve("src/test/java"));
+    return Stream.of(
+            analyze(main.get(false), classPath, release, "-Xep:NullAway:ERROR"),
+            analyze(main.get(true), classPath, release, "-XepDisableAllChecks -Xep:NullAway:ERROR"),
+            analyze(tests.get(false), classPath, THIS_RELEASE, "-Xep:NullAway:OFF"))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private static Map<Boolean, List<Path>> byBeingIn(ReleasedSources released, Path sources)
+      throws IOException {
+    try (Stream<Path> paths = Files.isDirectory(sources) ? Files.walk(sources) : Stream.empty()) {
+      return paths
+          .filter(path -> path.toString().endsWith(".java"))
+          .collect(Collectors.partitioningBy(released::contains));
+    }
+  }
+
+  private static List<String> analyze(
+      List<Path> javaFiles, String classPath, String release, String checks) throws IOException {
+    if (javaFiles.isEmpty()) {
       return List.of();
     }
     List<String> options =
@@ -104,14 +166,12 @@ final class ErrorProneTest {
             "-XDcompilePolicy=simple",
             "--should-stop=ifError=FLOW",
             "-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true"
-                + " -XepOpt:NullAway:JSpecifyMode=true -Xep:NullAway:"
-                + (checksNullness ? "ERROR" : "OFF"));
+                + " -XepOpt:NullAway:JSpecifyMode=true "
+                + checks);
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
     try (StandardJavaFileManager files =
-            compiler.getStandardFileManager(diagnostics, Locale.ROOT, StandardCharsets.UTF_8);
-        Stream<Path> paths = Files.walk(sources)) {
-      List<Path> javaFiles = paths.filter(path -> path.toString().endsWith(".java")).toList();
+        compiler.getStandardFileManager(diagnostics, Locale.ROOT, StandardCharsets.UTF_8)) {
       Iterable<? extends JavaFileObject> units = files.getJavaFileObjectsFromPaths(javaFiles);
       ((JavacTask) compiler.getTask(null, files, diagnostics, options, null, units)).analyze();
     }
