@@ -21,6 +21,7 @@ import io.floe.model.metadata.SegmentState;
 import io.floe.storage.OffsetRange;
 import io.floe.storage.format.StoreLayout;
 import io.floe.storage.format.StoreMarks;
+import io.floe.storage.inspect.SegmentInspection.Report;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -198,6 +199,12 @@ class HealingNodesTest {
     assertThat(open.state()).isInstanceOf(SegmentState.Open.class);
     int sound = open.writer().node().value();
     int victim = other(open);
+    // The other two replicas are a quorum, so this one may lag.
+    eventually(
+        () -> {
+          Report copy = cluster.copy(victim, open.id());
+          return copy != null && copy.endOffset() > 0 ? copy : null;
+        });
     cluster.stop(victim);
     cluster.flip(victim, open.id());
     cluster.restart(victim, QUIET);
