@@ -9,7 +9,7 @@ readonly test_lines='^\[ERROR\] .|^\[WARNING\] (Tests run|.*\.java:)|^\[INFO\] T
 readonly test_jobs_at_once=3
 
 # These jobs start first, in this order, so that no long one is left to run alone at the end.
-readonly long_test_jobs=(multi-jvm-tests checks actors gateway cli client simulation
+readonly long_test_jobs=(multi-jvm-tests checks actors gateway cli streams simulation
   compatibility storage http spec consensus transport server format)
 
 test_usage() {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 /// everything is writable, has its wished copies, and nothing more is to be done. Rerun one by its
 /// seed.
 class PlannersSeededTest {
-  private static final int SEEDS = 60;
+  private static final int SEEDS = Boolean.getBoolean("floe.test.full") ? 60 : 15;
   private static final int EVENTS = 80;
   private static final int NODES_MAX = 7;
   private static final int ROUNDS_MAX = 400;
