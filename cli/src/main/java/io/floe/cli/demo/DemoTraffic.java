@@ -2,6 +2,8 @@ package io.floe.cli.demo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ConsumeOptions;
 import io.floe.adminclient.ProduceOptions;
@@ -10,7 +12,6 @@ import io.floe.adminclient.RemoteProducer;
 import io.floe.adminclient.RemoteRecords;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -84,14 +85,7 @@ final class DemoTraffic {
       while (true) {
         for (int i = random.nextInt(4); i > 0; i--) {
           String customer = "customer-" + random.nextInt(200);
-          send(
-              producer,
-              PAYMENTS,
-              customer,
-              "{\"customer\":\"%s\",\"amount\":{\"cents\":%d,\"currency\":\"EUR\"},\"method\":\"%s\"}",
-              customer,
-              random.nextInt(99, 25_000),
-              METHODS.get(random.nextInt(METHODS.size())));
+          send(producer, PAYMENTS, customer, payment(customer, random));
         }
         for (long i = Math.round(8 + 5 * wave(90)); i > 0; i--) {
           String session = "session-" + random.nextInt(1000);
@@ -99,29 +93,32 @@ final class DemoTraffic {
               producer,
               PAGE_VIEWS,
               session,
-              "{\"session\":\"%s\",\"path\":\"%s\",\"status\":%d,\"loadMillis\":%d}",
-              session,
-              PAGES.get(random.nextInt(PAGES.size())),
-              random.nextInt(100) == 0 ? 500 : 200,
-              random.nextInt(20, 900));
+              object()
+                  .put("session", session)
+                  .put("path", PAGES.get(random.nextInt(PAGES.size())))
+                  .put("status", random.nextInt(100) == 0 ? 500 : 200)
+                  .put("loadMillis", random.nextInt(20, 900)));
         }
         String sensor = "sensor-" + random.nextInt(12);
-        send(
-            producer,
-            SENSORS,
-            sensor,
-            "{\"sensor\":\"%s\",\"celsius\":%.1f}",
-            sensor,
-            21 + 3 * wave(300) + random.nextGaussian());
+        double celsius = Math.round(10 * (21 + 3 * wave(300) + random.nextGaussian())) / 10.0;
+        send(producer, SENSORS, sensor, object().put("sensor", sensor).put("celsius", celsius));
         Thread.sleep(TICK);
       }
     }
   }
 
-  @SuppressWarnings("AnnotateFormatMethod")
-  private static void send(
-      RemoteProducer producer, String topic, String key, String format, Object... fields) {
-    byte[] value = String.format(Locale.ROOT, format, fields).getBytes(UTF_8);
+  private static ObjectNode payment(String customer, ThreadLocalRandom random) {
+    ObjectNode payment = object().put("customer", customer);
+    payment.putObject("amount").put("cents", random.nextInt(99, 25_000)).put("currency", "EUR");
+    return payment.put("method", METHODS.get(random.nextInt(METHODS.size())));
+  }
+
+  private static ObjectNode object() {
+    return JsonNodeFactory.instance.objectNode();
+  }
+
+  private static void send(RemoteProducer producer, String topic, String key, ObjectNode json) {
+    byte[] value = json.toString().getBytes(UTF_8);
     var _ = producer.send(topic, -1, key.getBytes(UTF_8), value, List.of(), -1);
   }
 

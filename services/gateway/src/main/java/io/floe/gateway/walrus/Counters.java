@@ -18,16 +18,16 @@ final class Counters {
 
   /// For `METRICS floe`.
   String json() {
-    Json json = new Json(true).object();
-    json.key("connections").number(connections.sum());
-    json.key("connections_refused").number(refusedConnections.sum());
-    json.key("puts").number(puts.sum());
-    json.key("put_bytes").number(putBytes.sum());
-    json.key("gets").number(gets.sum());
-    json.key("gets_empty").number(emptyGets.sum());
-    json.key("gets_not_received").number(unreceived.sum());
-    json.key("errors").number(errors.sum());
-    json.key("bad_frames").number(badFrames.sum());
-    return json.endObject().toString();
+    return Json.pretty(
+        Json.object()
+            .put("connections", connections.sum())
+            .put("connections_refused", refusedConnections.sum())
+            .put("puts", puts.sum())
+            .put("put_bytes", putBytes.sum())
+            .put("gets", gets.sum())
+            .put("gets_empty", emptyGets.sum())
+            .put("gets_not_received", unreceived.sum())
+            .put("errors", errors.sum())
+            .put("bad_frames", badFrames.sum()));
   }
 }

@@ -1,116 +1,53 @@
 package io.floe.gateway.walrus;
 
-/// Writes JSON as Rust's serde_json does: compact, or pretty with two spaces.
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.UncheckedIOException;
+
+/// Formats JSON as Rust's serde_json does, which Walrus uses.
 final class Json {
-  private final StringBuilder text = new StringBuilder();
-  private final boolean isPretty;
-  private int depth;
-  private boolean isFirst = true;
+  private static final DefaultIndenter TWO_SPACES = new DefaultIndenter("  ", "\n");
 
-  Json(boolean isPretty) {
-    this.isPretty = isPretty;
+  private static final ObjectWriter COMPACT =
+      JsonMapper.builder().disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE).build().writer();
+
+  private static final ObjectWriter PRETTY =
+      COMPACT.with(
+          new DefaultPrettyPrinter(
+                  Separators.createDefaultInstance()
+                      .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                      .withObjectEmptySeparator("")
+                      .withArrayEmptySeparator(""))
+              .withObjectIndenter(TWO_SPACES)
+              .withArrayIndenter(TWO_SPACES));
+
+  private Json() {}
+
+  static ObjectNode object() {
+    return JsonNodeFactory.instance.objectNode();
   }
 
-  Json object() {
-    return open('{');
+  static String compact(JsonNode json) {
+    return write(COMPACT, json);
   }
 
-  Json endObject() {
-    return close('}');
+  static String pretty(JsonNode json) {
+    return write(PRETTY, json);
   }
 
-  Json array() {
-    return open('[');
-  }
-
-  Json endArray() {
-    return close(']');
-  }
-
-  private Json open(char bracket) {
-    text.append(bracket);
-    depth++;
-    isFirst = true;
-    return this;
-  }
-
-  private Json close(char bracket) {
-    depth--;
-    if (!isFirst) {
-      newLine();
+  private static String write(ObjectWriter writer, JsonNode json) {
+    try {
+      return writer.writeValueAsString(json);
+    } catch (JsonProcessingException e) {
+      throw new UncheckedIOException(e);
     }
-    text.append(bracket);
-    isFirst = false;
-    return this;
-  }
-
-  private void newLine() {
-    if (isPretty) {
-      text.append('\n').append("  ".repeat(depth));
-    }
-  }
-
-  /// Before each element of an array.
-  Json element() {
-    if (!isFirst) {
-      text.append(',');
-    }
-    isFirst = false;
-    newLine();
-    return this;
-  }
-
-  Json key(String name) {
-    element();
-    quoted(name);
-    text.append(isPretty ? ": " : ":");
-    return this;
-  }
-
-  Json number(long value) {
-    text.append(value);
-    return this;
-  }
-
-  Json bool(boolean value) {
-    text.append(value);
-    return this;
-  }
-
-  Json nothing() {
-    text.append("null");
-    return this;
-  }
-
-  Json string(String value) {
-    quoted(value);
-    return this;
-  }
-
-  private void quoted(String value) {
-    text.append('"');
-    for (int i = 0; i < value.length(); i++) {
-      char c = value.charAt(i);
-      switch (c) {
-        case '"' -> text.append("\\\"");
-        case '\\' -> text.append("\\\\");
-        case '\n' -> text.append("\\n");
-        case '\r' -> text.append("\\r");
-        case '\t' -> text.append("\\t");
-        default -> {
-          if (c < 0x20) {
-            text.append(String.format("\\u%04x", (int) c));
-          } else {
-            text.append(c);
-          }
-        }
-      }
-    }
-    text.append('"');
-  }
-
-  @Override
-  public String toString() {
-    return text.toString();
   }
 }

@@ -1,5 +1,7 @@
 package io.floe.gateway.walrus;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.floe.api.admin.ClusterView;
 import io.floe.api.admin.ClusterView.Member;
 import io.floe.model.NodeId;
@@ -16,38 +18,35 @@ final class MetricsReply {
     NodeId leader = view.leader();
     boolean isLeader = self.equals(leader);
     int votedFor = leader == null ? self.value() : leader.value();
-    Json json = new Json(true).object();
-    json.key("running_state").object().key("Ok").nothing().endObject();
-    json.key("id").number(self.value());
-    json.key("current_term").number(view.term());
-    json.key("vote").object();
-    leaderId(json, view.term(), votedFor);
-    json.key("committed").bool(leader != null).endObject();
-    json.key("last_log_index").number(Math.max(lastIndex(self, view), view.commitIndex()));
-    json.key("last_applied").object();
-    leaderId(json, view.term(), votedFor);
-    json.key("index").number(view.commitIndex()).endObject();
-    json.key("snapshot").nothing();
-    json.key("purged").nothing();
-    json.key("state").string(role(self, view));
-    json.key("current_leader");
-    if (leader == null) {
-      json.nothing();
+    ObjectNode json = Json.object();
+    json.putObject("running_state").putNull("Ok");
+    json.put("id", self.value());
+    json.put("current_term", view.term());
+    withLeaderId(json.putObject("vote"), view.term(), votedFor).put("committed", leader != null);
+    json.put("last_log_index", Math.max(lastIndex(self, view), view.commitIndex()));
+    withLeaderId(json.putObject("last_applied"), view.term(), votedFor)
+        .put("index", view.commitIndex());
+    json.putNull("snapshot");
+    json.putNull("purged");
+    json.put("state", role(self, view));
+    json.put("current_leader", leader == null ? null : Integer.valueOf(leader.value()));
+    json.putNull("millis_since_quorum_ack");
+    json.putNull("last_quorum_acked");
+    membership(json.putObject("membership_config"), view.members(), metadata);
+    if (isLeader && !view.members().isEmpty()) {
+      ObjectNode heartbeat = json.putObject("heartbeat");
+      view.members().forEach(member -> heartbeat.putNull(member.node().toString()));
+      replication(json.putObject("replication"), view, votedFor);
     } else {
-      json.number(leader.value());
+      json.putNull("heartbeat");
+      json.putNull("replication");
     }
-    json.key("millis_since_quorum_ack").nothing();
-    json.key("last_quorum_acked").nothing();
-    membership(json, view.members(), metadata);
-    heartbeat(json, isLeader ? view.members() : List.of());
-    replication(json, view, isLeader ? view.members() : List.of(), votedFor);
-    return json.endObject().toString();
+    return Json.pretty(json);
   }
 
-  private static void leaderId(Json json, long term, int node) {
-    json.key("leader_id").object();
-    json.key("term").number(term);
-    json.key("node_id").number(node).endObject();
+  private static ObjectNode withLeaderId(ObjectNode json, long term, int node) {
+    json.putObject("leader_id").put("term", term).put("node_id", node);
+    return json;
   }
 
   private static long lastIndex(NodeId self, ClusterView view) {
@@ -67,58 +66,30 @@ final class MetricsReply {
     return isVoter ? "Follower" : "Learner";
   }
 
-  private static void membership(Json json, List<Member> members, MetadataState metadata) {
-    json.key("membership_config").object();
-    json.key("log_id").nothing();
-    json.key("membership").object();
-    json.key("configs").array().element().array();
+  private static void membership(ObjectNode config, List<Member> members, MetadataState metadata) {
+    ObjectNode membership = config.putNull("log_id").putObject("membership");
+    ArrayNode voters = membership.putArray("configs").addArray();
+    ObjectNode nodes = membership.putObject("nodes");
     for (Member member : members) {
       if (member.isVoter()) {
-        json.element().number(member.node().value());
+        voters.add(member.node().value());
       }
-    }
-    json.endArray().endArray();
-    json.key("nodes").object();
-    for (Member member : members) {
       NodeRecord record = metadata.node(member.node());
-      json.key(member.node().toString()).object();
-      json.key("addr").string(record == null ? "" : dataAddress(record)).endObject();
+      nodes
+          .putObject(member.node().toString())
+          .put("addr", record == null ? "" : dataAddress(record));
     }
-    json.endObject().endObject().endObject();
   }
 
-  /// Of the leader only, as the next.
-  private static void heartbeat(Json json, List<Member> members) {
-    json.key("heartbeat");
-    if (members.isEmpty()) {
-      json.nothing();
-      return;
-    }
-    json.object();
-    for (Member member : members) {
-      json.key(member.node().toString()).nothing();
-    }
-    json.endObject();
-  }
-
-  private static void replication(Json json, ClusterView view, List<Member> members, int leader) {
-    json.key("replication");
-    if (members.isEmpty()) {
-      json.nothing();
-      return;
-    }
-    json.object();
-    for (Member member : members) {
-      json.key(member.node().toString());
+  private static void replication(ObjectNode json, ClusterView view, int leader) {
+    for (Member member : view.members()) {
+      String node = member.node().toString();
       if (member.lastIndex() < 0) {
-        json.nothing();
+        json.putNull(node);
       } else {
-        json.object();
-        leaderId(json, view.term(), leader);
-        json.key("index").number(member.lastIndex()).endObject();
+        withLeaderId(json.putObject(node), view.term(), leader).put("index", member.lastIndex());
       }
     }
-    json.endObject();
   }
 
   private static String dataAddress(NodeRecord record) {

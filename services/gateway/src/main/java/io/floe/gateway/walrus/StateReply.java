@@ -1,5 +1,6 @@
 package io.floe.gateway.walrus;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
@@ -13,28 +14,25 @@ final class StateReply {
   static String of(TopicRecord topic) {
     PVector<SegmentRecord> chain = topic.partitions().getFirst().chain();
     long sealedEntries = 0;
-    Json sealed = new Json(false).object();
-    Json leaders = new Json(false).object();
+    ObjectNode sealed = Json.object();
+    ObjectNode leaders = Json.object();
     for (int i = 0; i < chain.size(); i++) {
       SegmentRecord segment = chain.get(i);
       String number = Integer.toString(i + 1);
-      leaders.key(number).number(segment.writer().node().value());
+      leaders.put(number, segment.writer().node().value());
       if (segment.state() instanceof SegmentState.Sealed end) {
         long entries = end.endOffset() - segment.baseOffset();
-        sealed.key(number).number(entries);
+        sealed.put(number, entries);
         sealedEntries += entries;
       }
     }
-    return "{\"current_segment\":"
-        + chain.size()
-        + ",\"leader_node\":"
-        + chain.getLast().writer().node()
-        + ",\"last_sealed_entry_offset\":"
-        + sealedEntries
-        + ",\"sealed_segments\":"
-        + sealed.endObject()
-        + ",\"segment_leaders\":"
-        + leaders.endObject()
-        + "}";
+    ObjectNode json =
+        Json.object()
+            .put("current_segment", chain.size())
+            .put("leader_node", chain.getLast().writer().node().value())
+            .put("last_sealed_entry_offset", sealedEntries);
+    json.set("sealed_segments", sealed);
+    json.set("segment_leaders", leaders);
+    return Json.compact(json);
   }
 }

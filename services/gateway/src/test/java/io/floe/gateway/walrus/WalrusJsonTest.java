@@ -49,14 +49,14 @@ final class WalrusJsonTest {
             "host",
             1,
             null,
-            "\"\\\n\r\t\0\u001b" + kept,
+            "\"\\\n\r\t\b\f\0\u001b" + kept,
             2,
             false));
     ClusterView view =
         new ClusterView(NODE, 1, 1, List.of(new ClusterView.Member(NODE, STORE, true, 1)));
 
     assertThat(MetricsReply.of(NODE, view, metadata.done()))
-        .contains("\"addr\": \"\\\"\\\\\\n\\r\\t\\u0000\\u001b" + kept + ":2\"\n");
+        .contains("\"addr\": \"\\\"\\\\\\n\\r\\t\\b\\f\\u0000\\u001b" + kept + ":2\"\n");
   }
 
   @Test

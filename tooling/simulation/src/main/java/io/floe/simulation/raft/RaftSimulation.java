@@ -58,7 +58,8 @@ public final class RaftSimulation {
   private RaftSimulation(
       Plan plan, @Nullable Consumer<String> story, @Nullable Consumer<String> traceLines) {
     this.plan = plan;
-    trace = new RaftTraceWriter(traceLines);
+    trace =
+        new RaftTraceWriter(traceLines == null ? null : line -> traceLines.accept(line.toString()));
     world = new World<>(plan.seed(), RaftFault.class, story);
     network = new SimulatedNetwork(world, SITES);
     invariants = new RaftInvariants(world, members);

@@ -1,5 +1,6 @@
 package io.floe.testsupport.trace;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.RaftCore;
 import io.floe.consensus.raft.core.RaftTrace;
@@ -44,10 +45,9 @@ public final class RaftTraceFile implements RaftTrace {
     }
   }
 
-  private static void write(Writer out, String line) {
+  private static void write(Writer out, ObjectNode line) {
     try {
-      // The line is an object and not empty.
-      out.write("{\"nanos\":" + System.nanoTime() + "," + line.substring(1) + "\n");
+      out.write(line.objectNode().put("nanos", System.nanoTime()).setAll(line) + "\n");
       out.flush();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -27,7 +27,7 @@ final class RaftTraceWriterTest {
     GroupId group = new GroupId(new UUID(0, 1));
     RaftCore core = new RaftCore(group, ONE, RaftSettings.DEFAULT, disk, 1, RaftTrace.NONE);
     List<String> lines = new ArrayList<>();
-    RaftTraceWriter writer = new RaftTraceWriter(lines::add);
+    RaftTraceWriter writer = new RaftTraceWriter(line -> lines.add(line.toString()));
 
     writer.founded(List.of(ONE, TWO));
     writer.restarted(core);
