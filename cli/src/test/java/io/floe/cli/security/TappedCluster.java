@@ -2,7 +2,6 @@ package io.floe.cli.security;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
 import io.floe.actors.node.NodeStartException;
 import io.floe.api.Caller;

@@ -8,7 +8,6 @@ import io.floe.api.Caller;
 import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupHeartbeat;
 import io.floe.testsupport.log.CoordinatingLog;
-import io.floe.testsupport.log.MemoryGroups;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

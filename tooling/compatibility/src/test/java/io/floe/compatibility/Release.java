@@ -39,7 +39,8 @@ record Release(Path directory) {
   }
 
   static List<Release> all() throws IOException {
-    try (Stream<Path> directories = Files.list(CHECKOUT.resolve("tooling/compatibility/releases"))) {
+    try (Stream<Path> directories =
+        Files.list(CHECKOUT.resolve("tooling/compatibility/releases"))) {
       return directories.filter(Files::isDirectory).sorted().map(Release::new).toList();
     }
   }

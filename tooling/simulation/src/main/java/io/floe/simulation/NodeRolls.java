@@ -6,7 +6,6 @@ import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterEvent;
-import io.floe.consensus.replication.core.lifecycle.RollCoordinator;
 import io.floe.consensus.replication.core.lifecycle.RollEffects;
 import io.floe.consensus.replication.core.lifecycle.WriterHost;
 import io.floe.model.NodeId;

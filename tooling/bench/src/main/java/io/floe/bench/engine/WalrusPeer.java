@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// The crate `walrus-rust`, driven by the program in `tooling/bench/src/main/walrus`. Each measurement is a
-/// process of its own, because Walrus has one sync mode for a whole process.
+/// The crate `walrus-rust`, driven by the program in `tooling/bench/src/main/walrus`. Each
+/// measurement is a process of its own, because Walrus has one sync mode for a whole process.
 final class WalrusPeer {
   static final String SYNCED = "Walrus, SyncEach";
   static final String WRITTEN = "Walrus, NoFsync";

@@ -1,6 +1,5 @@
 package io.floe.simulation.cluster;
 
-import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.model.NodeId;

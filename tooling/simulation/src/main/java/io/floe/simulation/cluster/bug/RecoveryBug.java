@@ -1,7 +1,5 @@
 package io.floe.simulation.cluster.bug;
 
-import io.floe.simulation.cluster.recovery.RecoverySimulation;
-
 /// A mistake that a [RecoverySimulation] is told to make, to show that its checkers catch it.
 public enum RecoveryBug {
   /// The next segment id is raised past segments that are neither adopted nor quarantined, so the

@@ -16,7 +16,6 @@ import io.floe.model.metadata.WriterId;
 import io.floe.simulation.World;
 import io.floe.simulation.cluster.ClusterFault;
 import io.floe.simulation.cluster.ClusterOutcome;
-import io.floe.simulation.cluster.compaction.CompactionHistory;
 import io.floe.simulation.cluster.disk.ClusterStore;
 import io.floe.simulation.cluster.disk.ReplicaFile;
 import io.floe.simulation.cluster.disk.StoredBatch;

@@ -5,7 +5,6 @@ import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.Refusal;
 import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.consensus.replication.core.WriterState;
-import io.floe.consensus.replication.core.lifecycle.RollCoordinator;
 import io.floe.consensus.replication.core.lifecycle.RollEffects;
 import io.floe.consensus.replication.core.lifecycle.RollPolicy;
 import io.floe.consensus.replication.message.SegmentDescription;

@@ -3,7 +3,6 @@ package io.floe.simulation.cluster.writer;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.AppendRefusal;
 import io.floe.consensus.replication.core.FollowerEvent;
-import io.floe.consensus.replication.core.FollowerSender;
 import io.floe.consensus.replication.core.FollowerSettings;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterEffects;
