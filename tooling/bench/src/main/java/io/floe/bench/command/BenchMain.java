@@ -277,11 +277,17 @@ public final class BenchMain implements Runnable {
       name = "failover",
       mixinStandardHelpOptions = true,
       description =
-          "SIGKILL of a broker under load until its partitions take records again. Floe and Kafka"
-              + " 4.3.")
+          "The longest wait of Kafka's producer when a node crashes, goes silent or restarts.")
   static final class Failover extends Subcommand {
+    @Mixin FailoverBenchmark.Options scenarios;
+
     Failover() {
-      super("failover", FailoverBenchmark::run);
+      this(new FailoverBenchmark.Options());
+    }
+
+    private Failover(FailoverBenchmark.Options scenarios) {
+      super("failover", context -> FailoverBenchmark.run(context, scenarios));
+      this.scenarios = scenarios;
     }
   }
 

@@ -1,245 +1,340 @@
 package io.floe.bench.node;
 
+import static io.floe.bench.node.FailoverCluster.NODES;
+import static io.floe.bench.node.FailoverTopic.LIMIT;
+
 import io.floe.bench.BenchContext;
 import io.floe.bench.BenchException;
 import io.floe.bench.OtherLoad;
 import io.floe.bench.report.Limit;
-import io.floe.bench.report.Ratio;
-import io.floe.bench.report.Ratio.Direction;
 import io.floe.bench.report.Report;
 import io.floe.bench.report.RoundLog;
 import io.floe.bench.report.Series;
-import io.floe.bench.report.Spread;
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.net.Networks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AdminClientConfig;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.TopicPartitionInfo;
+import picocli.CommandLine.Option;
 
-/// `floe bench failover`: three nodes of Floe and three of Kafka, each with a topic of three copies
-/// under a steady load. The node that leads most partitions is killed; measured is, for each
-/// partition that it led, the time from the SIGKILL to the acknowledgement of a record that was
-/// sent after it.
+/// `floe bench failover`: the longest wait of Kafka's Java producer, with its default settings,
+/// when one of three nodes crashes, goes silent or restarts. It also counts the failovers of a
+/// saturated cluster that has no fault.
 public final class FailoverBenchmark {
-  private static final String FLOE = "Floe, synced";
-  private static final String KAFKA = "Kafka, not synced";
-  private static final String TOPIC = "failover";
-  private static final int NODES = 3;
-  private static final int PARTITIONS = 12;
-  private static final int WARM_UP_SECONDS = 20;
-  private static final int SECONDS = 5;
-  private static final Duration LIMIT = Duration.ofSeconds(90);
-  private static final double FLOE_SECONDS_MAX = 5;
+  private static final int WARM_UP_SECONDS = 15;
+  private static final int STEADY_SECONDS = 3;
+  private static final int SATURATION_SECONDS = 1800;
 
-  private static final String WORKLOAD =
-      "SIGKILL of the node that leads most of 12 partitions, 3 replicas, acks=all";
-  private static final String MEDIAN = "seconds to the first ack, median partition";
-  private static final String WORST = "seconds to the first ack, worst partition";
+  private static final String WAIT = "longest wait, s";
+  private static final String OTHER_WAIT = "longest wait in the other nodes' partitions, s";
+  private static final String NEW_PRODUCER = "until a new producer has written everywhere, s";
+  private static final String STOP_WAIT = "longest wait while a node stops, s";
+  private static final String START_WAIT = "longest wait while a node starts, s";
+  private static final String FAILOVERS = "segments sealed after a failure";
+
+  /// What happens to the cluster.
+  enum Scenario {
+    CRASH("SIGKILL", 12, WAIT, 1),
+    WIDE("SIGKILL", 1000, WAIT, 2.5),
+    SILENCE("silent loss of a node", 12, NEW_PRODUCER, 2.5),
+    RESTART("rolling restart", 12, WAIT, 0.5),
+    SATURATION("saturated cores and no fault", 12, FAILOVERS, 0),
+    KAFKA("SIGKILL", 12, WAIT, Double.NaN);
+
+    private final String title;
+    private final int partitions;
+    private final String quantity;
+    private final double target;
+
+    Scenario(String fault, int partitions, String quantity, double target) {
+      this.title = String.format(Locale.ROOT, "%s, %,d partitions", fault, partitions);
+      this.partitions = partitions;
+      this.quantity = quantity;
+      this.target = target;
+    }
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// What is measured.
+  public static final class Options {
+    @Option(
+        names = "--scenarios",
+        split = ",",
+        paramLabel = "NAME",
+        defaultValue = "crash,wide,silence,restart,kafka",
+        description = {
+          "crash (SIGKILL, 12 partitions), wide (1,000 partitions), silence (SIGSTOP), restart,"
+              + " kafka (crash on Kafka 4.3), or saturation (no fault; one run of --seconds, 30"
+              + " minutes by default).",
+          "Default: ${DEFAULT-VALUE}."
+        })
+    List<Scenario> scenarios = new ArrayList<>();
+  }
 
   private final BenchContext context;
   private final RoundLog log = new RoundLog();
+  private final List<Limit> limits = new ArrayList<>();
+  private String network = "loopback";
 
   private FailoverBenchmark(BenchContext context) {
     this.context = context;
   }
 
-  public static Report run(BenchContext context) throws IOException, InterruptedException {
-    return new FailoverBenchmark(context).run();
+  public static Report run(BenchContext context, Options options)
+      throws IOException, InterruptedException {
+    FailoverBenchmark benchmark = new FailoverBenchmark(context);
+    List<Scenario> scenarios = options.scenarios.stream().distinct().toList();
+    List<Scenario> onFloe = scenarios.stream().filter(each -> each != Scenario.KAFKA).toList();
+    if (!onFloe.isEmpty()) {
+      benchmark.measureFloe(onFloe);
+    }
+    if (scenarios.contains(Scenario.KAFKA)) {
+      benchmark.measureKafka();
+    }
+    return benchmark.report(scenarios);
   }
 
-  /// Three nodes that can be killed one by one.
-  private interface Cluster {
-    String name();
-
-    String bootstrap();
-
-    void kill(int node) throws IOException, InterruptedException;
-
-    void restart(int node) throws IOException, InterruptedException;
-  }
-
-  private record FloeCluster(TestCluster nodes, String bootstrap) implements Cluster {
-    @Override
-    public String name() {
-      return FLOE;
-    }
-
-    @Override
-    public void kill(int node) throws InterruptedException {
-      nodes.kill(node);
-    }
-
-    @Override
-    public void restart(int node) throws IOException, InterruptedException {
-      nodes.launch(node);
-      nodes.node(node).awaitReady(TestCluster.READY_LIMIT);
-    }
-  }
-
-  private record KafkaCluster(KafkaServer nodes) implements Cluster {
-    @Override
-    public String name() {
-      return KAFKA;
-    }
-
-    @Override
-    public String bootstrap() {
-      return nodes.bootstrap();
-    }
-
-    @Override
-    public void kill(int node) throws InterruptedException {
-      nodes.kill(node);
-    }
-
-    @Override
-    public void restart(int node) throws IOException, InterruptedException {
-      nodes.restart(node);
-    }
-  }
-
-  private Report run() throws IOException, InterruptedException {
-    context.progress().step("starting Floe and Kafka");
-    String flags = context.options().nodeFlags(FloeServer.FLAGS);
-    ClusterOptions options = ClusterOptions.of(NODES).withJavaOptions(flags.split(" ", -1));
-    try (TestCluster floe =
-            new TestCluster(Networks.loopback(), context.scratch().directory("floe"), options);
-        KafkaServer kafka =
-            KafkaServer.start(
-                context.scratch().directory("kafka"), KafkaServer.HEAP_FLAGS, NODES)) {
-      floe.form(NODES);
-      String addresses = floe.ids().stream().map(floe::kafka).collect(Collectors.joining(","));
-      List<Cluster> clusters = List.of(new FloeCluster(floe, addresses), new KafkaCluster(kafka));
-      for (Cluster cluster : clusters) {
-        warmUp(cluster);
+  private void measureFloe(List<Scenario> scenarios) throws IOException, InterruptedException {
+    context.progress().step("starting Floe");
+    String[] flags = context.options().nodeFlags(FloeServer.FLAGS).split(" +", -1);
+    ClusterOptions options = ClusterOptions.of(NODES.size()).withJavaOptions(flags);
+    try (TestCluster nodes =
+        new TestCluster(Networks.open(), context.scratch().directory("floe"), options)) {
+      network =
+          nodes.network().canDrop() ? "a namespace for each node" : nodes.network().describe();
+      FailoverCluster.Floe floe = new FailoverCluster.Floe(nodes);
+      for (int node : NODES) {
+        floe.launch(node);
       }
-      for (int round = 0; round < context.options().rounds(); round++) {
-        List<Cluster> order = new ArrayList<>(clusters);
-        Collections.rotate(order, -round);
+      nodes.awaitAllReady();
+      warmUp(floe);
+      for (Scenario scenario : scenarios) {
+        switch (scenario) {
+          case CRASH, WIDE, KAFKA -> rounds(scenario, floe, this::crash);
+          case SILENCE -> rounds(scenario, floe, round -> silence(round, nodes));
+          case RESTART -> rounds(scenario, floe, round -> restart(round, nodes));
+          case SATURATION -> saturate(floe);
+        }
+        limits.add(
+            Limit.alwaysAtMost(
+                log.get(scenario.title, floe.name(), scenario.quantity), scenario.target));
+      }
+    }
+  }
+
+  private void measureKafka() throws IOException, InterruptedException {
+    context.progress().step("starting Kafka");
+    try (KafkaServer nodes =
+        KafkaServer.start(
+            context.scratch().directory("kafka"), KafkaServer.HEAP_FLAGS, NODES.size())) {
+      FailoverCluster kafka = new FailoverCluster.Kafka(nodes);
+      warmUp(kafka);
+      rounds(Scenario.KAFKA, kafka, this::crash);
+    }
+  }
+
+  private void warmUp(FailoverCluster cluster) throws IOException, InterruptedException {
+    context.progress().step("warm-up");
+    FailoverTopic topic = new FailoverTopic("warm-up", Scenario.CRASH.partitions);
+    topic.create(cluster.bootstrap(), Map.of());
+    var _ = topic.awaitInSync(cluster.address(1));
+    int seconds = context.options().isQuick() ? 0 : WARM_UP_SECONDS;
+    steadyProducer(cluster, topic, seconds).close();
+    topic.delete(cluster.bootstrap());
+  }
+
+  /// A producer under load that has written to every partition, and has recorded no wait yet.
+  private static TimedProducer steadyProducer(
+      FailoverCluster cluster, FailoverTopic topic, int seconds) throws InterruptedException {
+    TimedProducer producer =
+        new TimedProducer(cluster.bootstrap(), topic.name(), topic.partitions());
+    try {
+      producer.sendToEach(topic.all(), System.nanoTime());
+      producer.awaitAcknowledged(LIMIT);
+      producer.startLoad();
+      Thread.sleep(Duration.ofSeconds(seconds));
+      producer.awaitAcknowledged(LIMIT);
+      var _ = producer.takeLongestSeconds(topic.all());
+      return producer;
+    } catch (RuntimeException | InterruptedException e) {
+      producer.close();
+      throw e;
+    }
+  }
+
+  /// One round, whose producer is under load.
+  ///
+  /// @param victim the metadata leader in the first round and every second one, else a follower
+  /// @param led the partitions that the victim leads
+  private record Round(
+      String title,
+      FailoverCluster cluster,
+      FailoverTopic topic,
+      TimedProducer producer,
+      int victim,
+      List<Integer> led) {}
+
+  @FunctionalInterface
+  private interface Fault {
+    /// Returns whether the victim is left dead.
+    boolean measure(Round round) throws IOException, InterruptedException;
+  }
+
+  private void rounds(Scenario scenario, FailoverCluster cluster, Fault fault)
+      throws IOException, InterruptedException {
+    for (int i = 0; i < context.options().rounds(); i++) {
+      FailoverTopic topic = new FailoverTopic(scenario + "-" + i, scenario.partitions);
+      topic.create(cluster.bootstrap(), Map.of());
+      Map<Integer, Integer> leaders = topic.awaitInSync(cluster.address(1));
+      int steadySeconds = context.options().seconds(STEADY_SECONDS);
+      int victim;
+      boolean isDead;
+      try (TimedProducer producer = steadyProducer(cluster, topic, steadySeconds)) {
+        int metadataLeader = cluster.metadataLeader();
+        victim = i % 2 == 0 ? metadataLeader : FailoverCluster.next(metadataLeader);
+        List<Integer> led =
+            topic.all().stream()
+                .filter(each -> Integer.valueOf(victim).equals(leaders.get(each)))
+                .toList();
+        if (led.isEmpty()) {
+          throw new BenchException("node " + victim + " leads no partition of " + topic.name());
+        }
+        context
+            .progress()
+            .step(
+                "%s, round %d: node %d; node %d leads the metadata"
+                    .formatted(scenario, i + 1, victim, metadataLeader));
         OtherLoad others = OtherLoad.begin();
-        for (Cluster cluster : order) {
-          context.progress().step("round %d: %s".formatted(round + 1, cluster.name()));
-          round(cluster);
-        }
-        log.add(WORKLOAD, Series.OTHERS, "CPU % of a core", others.percentSinceBegin());
+        isDead = fault.measure(new Round(scenario.title, cluster, topic, producer, victim, led));
+        log.add(scenario.title, Series.OTHERS, "CPU % of a core", others.percentSinceBegin());
+      }
+      topic.delete(cluster.address(FailoverCluster.next(victim)));
+      if (isDead) {
+        cluster.start(victim);
       }
     }
-    return report();
   }
 
-  private void warmUp(Cluster cluster) throws InterruptedException {
-    context.progress().step("warm-up: " + cluster.name());
-    try (Admin admin = admin(cluster)) {
-      NewTopic topic = new NewTopic(TOPIC, Optional.of(PARTITIONS), Optional.of((short) NODES));
-      admin.createTopics(List.of(topic)).all().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      throw new BenchException(cluster.name() + ": " + e, e);
-    }
-    try (PartitionProbe probe = new PartitionProbe(cluster.bootstrap(), TOPIC, PARTITIONS)) {
-      probe.awaitAcknowledged(PARTITIONS, LIMIT);
-      Thread.sleep(Duration.ofSeconds(context.options().isQuick() ? 1 : WARM_UP_SECONDS));
-    }
+  private boolean crash(Round round) throws InterruptedException {
+    long beganNanos = System.nanoTime();
+    round.cluster().kill(round.victim());
+    round.producer().sendToEach(round.led(), beganNanos);
+    recordWaits(round);
+    return true;
   }
 
-  private void round(Cluster cluster) throws IOException, InterruptedException {
-    List<TopicPartitionInfo> partitions = awaitWhole(cluster);
-    Map.Entry<Integer, List<Integer>> most =
-        Collections.max(
-            partitions.stream()
-                .collect(
-                    Collectors.groupingBy(
-                        one -> one.leader().id(),
-                        Collectors.mapping(TopicPartitionInfo::partition, Collectors.toList())))
-                .entrySet(),
-            Comparator.comparingInt(node -> node.getValue().size()));
-    int victim = most.getKey();
-    try (PartitionProbe probe = new PartitionProbe(cluster.bootstrap(), TOPIC, PARTITIONS)) {
-      probe.awaitAcknowledged(PARTITIONS, LIMIT);
-      Thread.sleep(Duration.ofSeconds(context.options().seconds(SECONDS)));
-      long beganNanos = System.nanoTime();
-      cluster.kill(victim);
-      // It is gone: whatever is sent from here on somebody else has to take.
-      Spread seconds =
-          Spread.of(
-              probe.acknowledgedAt(most.getValue(), LIMIT).stream()
-                  .map(nanos -> (nanos - beganNanos) / 1e9)
-                  .toList());
-      log.add(WORKLOAD, cluster.name(), MEDIAN, seconds.median());
-      log.add(WORKLOAD, cluster.name(), WORST, seconds.max());
+  /// A stopped process closes no connection and sends nothing, like a host without power. A
+  /// producer with requests in flight to it waits for its own `request.timeout.ms`, whatever the
+  /// cluster does. A second producer therefore shows when the cluster accepts records again.
+  private boolean silence(Round round, TestCluster nodes) throws IOException, InterruptedException {
+    FailoverTopic topic = round.topic();
+    String survivor = round.cluster().address(FailoverCluster.next(round.victim()));
+    nodes.pause(round.victim());
+    long beganNanos = System.nanoTime();
+    topic.awaitLeadersWithout(survivor, round.victim());
+    try (TimedProducer second = new TimedProducer(survivor, topic.name(), topic.partitions())) {
+      second.sendToEach(topic.all(), beganNanos);
+      second.awaitAcknowledged(LIMIT);
+      add(round, NEW_PRODUCER, second.takeLongestSeconds(topic.all()));
     }
-    cluster.restart(victim);
+    recordWaits(round);
+    nodes.kill(round.victim());
+    return true;
   }
 
-  /// Waits until each partition has a leader and all copies are in step.
-  private static List<TopicPartitionInfo> awaitWhole(Cluster cluster) throws InterruptedException {
-    long end = System.nanoTime() + LIMIT.toNanos();
-    try (Admin admin = admin(cluster)) {
-      while (true) {
-        List<TopicPartitionInfo> partitions =
-            admin
-                .describeTopics(List.of(TOPIC))
-                .allTopicNames()
-                .get(LIMIT.toSeconds(), TimeUnit.SECONDS)
-                .values()
-                .iterator()
-                .next()
-                .partitions();
-        if (partitions.stream()
-            .allMatch(one -> one.leader() != null && one.isr().size() == NODES)) {
-          return partitions;
-        }
-        if (System.nanoTime() > end) {
-          throw new BenchException(cluster.name() + " is not whole: " + partitions);
-        }
-        Thread.sleep(200);
+  private void recordWaits(Round round) throws InterruptedException {
+    round.producer().awaitAcknowledged(LIMIT);
+    double led = round.producer().takeLongestSeconds(round.led());
+    double others = round.producer().takeLongestSeconds(round.topic().all());
+    add(round, WAIT, Math.max(led, others));
+    add(round, OTHER_WAIT, others);
+  }
+
+  /// Restarts each node with SIGTERM, as soon as the previous one is in sync again.
+  private boolean restart(Round round, TestCluster nodes) throws IOException, InterruptedException {
+    double longest = 0;
+    int node = round.victim();
+    for (int i = 0; i < NODES.size(); i++, node = FailoverCluster.next(node)) {
+      int code = nodes.stop(node, LIMIT);
+      if (code != 0) {
+        throw new BenchException("node " + node + " stopped with exit code " + code);
       }
-    } catch (ExecutionException | TimeoutException e) {
-      throw new BenchException(cluster.name() + ": " + e, e);
+      longest = Math.max(longest, recordWait(round, STOP_WAIT));
+      round.cluster().start(node);
+      for (int each : NODES) {
+        var _ = round.topic().awaitInSync(round.cluster().address(each));
+      }
+      longest = Math.max(longest, recordWait(round, START_WAIT));
     }
+    add(round, WAIT, longest);
+    return false;
   }
 
-  private static Admin admin(Cluster cluster) {
-    return Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, cluster.bootstrap()));
+  private double recordWait(Round round, String quantity) throws InterruptedException {
+    round.producer().awaitAcknowledged(LIMIT);
+    double seconds = round.producer().takeLongestSeconds(round.topic().all());
+    add(round, quantity, seconds);
+    return seconds;
   }
 
-  private Report report() {
+  private void add(Round round, String quantity, double value) {
+    log.add(round.title(), round.cluster().name(), quantity, value);
+    context.progress().step("%s: %.2f".formatted(quantity, value));
+  }
+
+  private void saturate(FailoverCluster.Floe floe) throws IOException, InterruptedException {
+    String title = Scenario.SATURATION.title;
+    int seconds = context.options().seconds(SATURATION_SECONDS);
+    context.progress().step("saturation for " + seconds + " s");
+    FailoverTopic topic = new FailoverTopic("saturation", Scenario.SATURATION.partitions);
+    topic.create(floe.bootstrap(), Saturation.TOPIC_CONFIGS);
+    var _ = topic.awaitInSync(floe.address(1));
+    try (TimedProducer producer = steadyProducer(floe, topic, 0)) {
+      Saturation.Result result =
+          Saturation.run(floe.nodes(), topic.name(), Duration.ofSeconds(seconds));
+      producer.awaitAcknowledged(LIMIT);
+      log.add(title, floe.name(), FAILOVERS, result.failovers());
+      log.add(title, floe.name(), "metadata elections", result.elections());
+      log.add(title, floe.name(), "duration, s", seconds);
+      log.add(title, floe.name(), "records/s", result.recordsPerSecond());
+      log.add(title, floe.name(), WAIT, producer.takeLongestSeconds(topic.all()));
+    }
+    topic.delete(floe.bootstrap());
+  }
+
+  private Report report(List<Scenario> scenarios) {
     return new Report(
         "failover",
-        context.command(),
+        context.command()
+            + scenarios.stream()
+                .map(Scenario::toString)
+                .collect(Collectors.joining(",", " --scenarios ", "")),
         !context.options().isQuick(),
         context.machine(),
         Map.of(
             "load",
-            "an idempotent producer, 1 KiB to each partition every 5 ms at most, before and after",
-            "time",
-            "from the SIGKILL to the ack of a record sent after it, for each partition that the"
-                + " node led",
+            "Kafka's Java producer with its defaults, %d records/s of 1 KiB, 3 replicas"
+                .formatted(TimedProducer.RECORDS_PER_SECOND),
+            "wait",
+            "from the time a record is due to its acknowledgement; after a SIGKILL, each partition"
+                + " of the node also gets a record that is due at the signal",
+            "victim",
+            "the metadata leader in odd rounds, a follower in even ones",
             "failure detection",
-            "both as they come: Floe counts a silent node as down after 2 s"
-                + " (floe.replication.peer-timeout), Kafka after 9 s (broker.session.timeout.ms)",
-            "nodes",
-            "three of each run side by side, one cluster is loaded at a time"),
+            "the defaults of each system",
+            "Floe's network",
+            network),
         log.series(),
-        List.of(ratio(MEDIAN), ratio(WORST)),
-        List.of(Limit.alwaysAtMost(log.get(WORKLOAD, FLOE, WORST), FLOE_SECONDS_MAX)));
-  }
-
-  private Ratio ratio(String quantity) {
-    return Ratio.of(
-        log.get(WORKLOAD, FLOE, quantity), log.get(WORKLOAD, KAFKA, quantity), Direction.NONE, 0);
+        List.of(),
+        limits);
   }
 }

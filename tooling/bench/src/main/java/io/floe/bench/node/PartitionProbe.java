@@ -5,11 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -17,8 +13,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/// A steady load on all partitions of a topic by one idempotent producer, and, when asked, one more
-/// record for each partition whose acknowledgement is timed.
+/// A steady load on all partitions of a topic by one idempotent producer.
 ///
 /// Thread-safety: one thread.
 final class PartitionProbe implements AutoCloseable {
@@ -70,7 +65,7 @@ final class PartitionProbe implements AutoCloseable {
         for (int partition = 0; partition < room.size(); partition++) {
           Semaphore permits = room.get(partition);
           if (permits.tryAcquire()) {
-            var _ = send(partition).whenComplete((nanos, failure) -> permits.release());
+            send(partition, permits);
           }
         }
         Thread.sleep(PAUSE_MILLIS);
@@ -80,21 +75,16 @@ final class PartitionProbe implements AutoCloseable {
     }
   }
 
-  /// Completes with the time of the acknowledgement.
-  private CompletableFuture<Long> send(int partition) {
-    CompletableFuture<Long> done = new CompletableFuture<>();
+  private void send(int partition, Semaphore permits) {
     var _ =
         producer.send(
             new ProducerRecord<>(topic, partition, null, value),
             (place, failure) -> {
               if (failure == null) {
                 acknowledged.incrementAndGet();
-                done.complete(System.nanoTime());
-              } else {
-                done.completeExceptionally(failure);
               }
+              permits.release();
             });
-    return done;
   }
 
   /// Waits until so many more records were acknowledged.
@@ -107,24 +97,6 @@ final class PartitionProbe implements AutoCloseable {
       }
       Thread.sleep(10);
     }
-  }
-
-  /// Sends a record to each of some partitions now.
-  ///
-  /// @return for each, the `System.nanoTime()` of its acknowledgement
-  /// @throws BenchException when one does not come in time
-  List<Long> acknowledgedAt(List<Integer> partitions, Duration limit) throws InterruptedException {
-    List<CompletableFuture<Long>> sent = partitions.stream().map(this::send).toList();
-    long end = System.nanoTime() + limit.toNanos();
-    List<Long> times = new ArrayList<>();
-    for (CompletableFuture<Long> one : sent) {
-      try {
-        times.add(one.get(Math.max(1, end - System.nanoTime()), TimeUnit.NANOSECONDS));
-      } catch (ExecutionException | TimeoutException e) {
-        throw new BenchException("a partition takes no record: " + e, e);
-      }
-    }
-    return times;
   }
 
   @Override
