@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// prints what they went through; a hundred or more must have gone through everything. Many seeds
 /// run on all processors, and the first of them that broke a promise is the one told of. `--raft`
 /// runs the metadata group instead of a partition, `--cluster` the data plane of a whole cluster.
+/// `--scale` is [ScaleCommand].
 ///
 /// Options: `--steps N` (default 3000; 12000 with `--compaction`) before the calm, `--crash-at N`
 /// (of a partition only), `--bug NAME` (see [PlantedBug], [RaftBug], [ClusterBug],
@@ -55,7 +56,8 @@ public final class SimulationCommand {
           + " [--trims | --forced-seals | --written | --uninformed-writers | --drains"
           + " | --single-replica | --assignments | --moving-producers | --hard-seals"
           + " | --transactions]"
-          + " [--compaction]";
+          + " [--compaction]\n       "
+          + ScaleCommand.OPTIONS;
 
   /// So many seeds must have gone through everything.
   private static final int SEEDS_OF_A_SET = 100;
@@ -95,6 +97,9 @@ public final class SimulationCommand {
   /// Runs and returns the exit code: 0 when every promise was kept, 1 when one was broken, 2 for
   /// options that make no sense.
   public static int run(String[] args, PrintStream out) {
+    if (Arrays.asList(args).contains("--scale")) {
+      return ScaleCommand.run(args, out);
+    }
     SimulationCommand command = new SimulationCommand(out);
     try {
       command.parse(args);

@@ -54,6 +54,32 @@ class SimulationCommandTest {
   }
 
   @Test
+  void reportsTheCostsOfACluster() {
+    assertThat(run("--scale", "--nodes", "4", "--partitions", "20")).isZero();
+    assertThat(output())
+        .startsWith("4 nodes, 20 partitions")
+        .contains(
+            "snapshot MiB",
+            "failover of an observer, 5 partitions",
+            "failover of the metadata leader",
+            "every invariant holds");
+  }
+
+  @Test
+  void refusesAScaleThatItCannotRun() {
+    assertThat(run("--scale", "--nodes", "3")).isEqualTo(2);
+    assertThat(run("--scale", "--partitions", "200001")).isEqualTo(2);
+    assertThat(run("--scale", "--nodes")).isEqualTo(2);
+    assertThat(run("--scale", "--cluster")).isEqualTo(2);
+    assertThat(output())
+        .contains(
+            "there must be 4 to 1000 nodes, not 3",
+            "there must be 100 to 200000 partitions, not 200001",
+            "--nodes needs a whole number",
+            "--cluster is not an option of --scale");
+  }
+
+  @Test
   void tellsTheStoryOfARaftGroup() {
     assertThat(run("--raft", "--seed", "3", "--steps", "2000")).isZero();
     assertThat(output()).contains("BECOME_LEADER", "the faults end", "every promise kept", "KILL");

@@ -109,10 +109,9 @@ public final class ClientChecks {
     if (offset >= newest.baseOffset()) {
       return owner;
     }
-    for (SegmentHistory segment : history.segments.values()) {
+    for (SegmentHistory segment : history.segmentsOf(partition)) {
       SegmentState.Sealed sealed = segment.sealed;
-      if (segment.description.partition().equals(partition)
-          && sealed != null
+      if (sealed != null
           && offset >= segment.description.baseOffset()
           && offset < sealed.endOffset()) {
         owner = segment;

@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,6 +44,7 @@ public final class ClusterHistory {
   public final MetadataChecks entries;
 
   final Map<SegmentId, SegmentHistory> segments = new TreeMap<>();
+  private final Map<PartitionId, List<SegmentHistory>> segmentsByPartition = new HashMap<>();
   private final Map<PartitionId, PartitionHistory> partitions = new TreeMap<>();
   MetadataState newest = MetadataState.EMPTY;
   private final Map<ClusterOutcome, Long> outcomes = new EnumMap<>(ClusterOutcome.class);
@@ -71,7 +73,19 @@ public final class ClusterHistory {
   }
 
   SegmentHistory of(SegmentDescription description) {
-    return segments.computeIfAbsent(description.id(), _ -> new SegmentHistory(description));
+    SegmentHistory segment = segments.get(description.id());
+    if (segment == null) {
+      segment = new SegmentHistory(description);
+      segments.put(description.id(), segment);
+      segmentsByPartition
+          .computeIfAbsent(description.partition(), _ -> new ArrayList<>(2))
+          .add(segment);
+    }
+    return segment;
+  }
+
+  List<SegmentHistory> segmentsOf(PartitionId id) {
+    return segmentsByPartition.getOrDefault(id, List.of());
   }
 
   PartitionHistory of(PartitionId id) {

@@ -126,7 +126,11 @@ public final class MetadataChecks {
     if (event instanceof MetadataEvent.PartitionsTrimmed trims) {
       trims.applied().forEach(item -> trimmed(item, before));
     }
-    for (TopicRecord topic : after.topics()) {
+  }
+
+  /// Checks the chain of every partition.
+  public void checkChains(MetadataState state) {
+    for (TopicRecord topic : state.topics()) {
       for (PartitionRecord partition : topic.partitions()) {
         chain(new PartitionId(topic.id(), partition.index()), partition);
       }

@@ -19,6 +19,7 @@ public final class ClusterNetwork {
   private static final long DELAY_NANOS_MAX = 2 * World.MILLISECOND;
   private static final long LATE_NANOS_MAX = 200 * World.MILLISECOND;
 
+  public final Traffic traffic = new Traffic();
   private final World<ClusterFault> world;
   private final List<SimulatedHost> nodes;
   private final boolean[][] isCut;
@@ -57,6 +58,9 @@ public final class ClusterNetwork {
       bytes.put((byte) 0);
     }
     bytes.flip();
+    if (from != to) {
+      traffic.count(Traffic.kindOf(message), 1);
+    }
     if (from != to && world.strikes(dropOneIn)) {
       world.count(ClusterFault.MESSAGE_DROPPED);
       return;

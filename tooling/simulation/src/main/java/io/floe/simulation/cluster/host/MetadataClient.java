@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A [SimulatedHost]'s connection to the [MetadataLog]: its proposals, its reads, and the delay
-/// with which it hears of entries.
+/// with which it hears of entries. A host that runs Raft asks its [QuorumShell] instead.
 public final class MetadataClient {
   private static final long LAG_NANOS_MAX = 4 * World.MILLISECOND;
 
@@ -36,7 +36,11 @@ public final class MetadataClient {
   }
 
   public void submit(MetadataCommand command, Consumer<@Nullable Decision> onOutcome) {
-    submit(log.once(command), onOutcome);
+    if (host.quorum != null) {
+      host.quorum.propose(command, onOutcome);
+    } else {
+      submit(log.once(command), onOutcome);
+    }
   }
 
   private void submit(Supplier<Decision> entry, Consumer<@Nullable Decision> onOutcome) {
@@ -48,7 +52,32 @@ public final class MetadataClient {
   }
 
   public void propose(MetadataCommand command, Consumer<@Nullable Decision> onOutcome) {
-    propose(log.once(command), onOutcome);
+    if (host.quorum != null) {
+      host.quorum.propose(command, onOutcome);
+    } else {
+      propose(log.once(command), onOutcome);
+    }
+  }
+
+  /// Retries until the command is answered, as the metadata session of a real node does.
+  public void proposeUntilAnswered(MetadataCommand command, Consumer<Decision> onDecided) {
+    if (host.quorum != null) {
+      host.quorum.propose(command, onDecided);
+    } else {
+      proposeUntilAnswered(log.once(command), onDecided);
+    }
+  }
+
+  private void proposeUntilAnswered(Supplier<Decision> entry, Consumer<Decision> onDecided) {
+    propose(
+        entry,
+        decision -> {
+          if (decision == null) {
+            proposeUntilAnswered(entry, onDecided);
+          } else {
+            onDecided.accept(decision);
+          }
+        });
   }
 
   /// Proposes an entry. As on a real node, the entry is applied here before the answer arrives.
@@ -65,6 +94,10 @@ public final class MetadataClient {
 
   /// Applies all that is committed now, then runs.
   public void readMetadata(Runnable then, Runnable otherwise) {
+    if (host.quorum != null) {
+      host.quorum.whenCaughtUp(then);
+      return;
+    }
     long begunIn = host.life;
     log.read(
         index ->

@@ -34,6 +34,9 @@ public final class MetadataLog {
   /// Sealers that leave each other time need a few attempts, whatever fails.
   private static final int ATTEMPTS_MAX = 15;
 
+  /// A larger state is checked as a whole only by [#checkNewest], and not after every event.
+  private static final int ALWAYS_CHECKED_PARTITIONS_MAX = 100;
+
   private final World<ClusterFault> world;
   private final ClusterHistory history;
   private final List<SimulatedHost> nodes;
@@ -43,6 +46,7 @@ public final class MetadataLog {
   private final List<MetadataState> states = new ArrayList<>(List.of(MetadataState.EMPTY));
 
   private final List<MetadataEvent> events = new ArrayList<>();
+  private final List<List<PartitionChange>> changes = new ArrayList<>();
   private BiFunction<MetadataState, MetadataEvent, MetadataEvent> planted = (_, event) -> event;
   private Consumer<List<MetadataEvent>> onEntry = _ -> {};
   private boolean isAway;
@@ -87,6 +91,7 @@ public final class MetadataLog {
   public void restartFrom(MetadataState recovered) {
     states.add(recovered);
     events.add(new MetadataEvent.ClusterFounded(recovered.clusterId()));
+    changes.add(List.of());
     firstIndex = newestIndex();
   }
 
@@ -97,6 +102,11 @@ public final class MetadataLog {
   /// The event that led to the state at `index`.
   MetadataEvent eventAt(int index) {
     return events.get(index - 1);
+  }
+
+  /// The partitions whose chains that event changed.
+  List<PartitionChange> changesAt(int index) {
+    return changes.get(index - 1);
   }
 
   boolean isAway() {
@@ -179,23 +189,41 @@ public final class MetadataLog {
   public Decision run(MetadataCommand command) {
     Decision decision = MetadataMachine.decide(newest(), asBug(command));
     if (decision instanceof Decision.Accepted accepted) {
-      for (MetadataEvent decided : accepted.events()) {
-        MetadataState before = newest();
-        MetadataEvent event = planted.apply(before, decided);
-        MetadataState after = MetadataMachine.apply(before, event);
-        checkAttempts(command, event, before);
-        MetadataInvariants.checkState(after);
-        states.add(after);
-        events.add(event);
-        world.tell(() -> "metadata: " + event);
-        history.entries.metadataChanged(event, before, after, nodes);
-      }
-      onEntry.accept(accepted.events());
+      commit(command, accepted.events());
       nodes.forEach(node -> node.metadataClient.metadataCommitted());
     } else {
       world.tell(() -> "metadata: " + decision + " " + command);
     }
     return decision;
+  }
+
+  /// Applies and checks the events of an accepted command.
+  void commit(MetadataCommand command, List<MetadataEvent> accepted) {
+    for (MetadataEvent decided : accepted) {
+      MetadataState before = newest();
+      MetadataEvent event = planted.apply(before, decided);
+      MetadataState after = MetadataMachine.apply(before, event);
+      checkAttempts(command, event, before);
+      boolean isSmall = after.partitionCount() <= ALWAYS_CHECKED_PARTITIONS_MAX;
+      if (isSmall) {
+        MetadataInvariants.checkState(after);
+      }
+      states.add(after);
+      events.add(event);
+      changes.add(PartitionChange.of(event, before, after));
+      world.tell(() -> "metadata: " + event);
+      history.entries.metadataChanged(event, before, after, nodes);
+      if (isSmall) {
+        history.entries.checkChains(after);
+      }
+    }
+    onEntry.accept(accepted);
+  }
+
+  /// Checks the invariants of the newest state, for every partition.
+  public void checkNewest() {
+    MetadataInvariants.checkState(newest());
+    history.entries.checkChains(newest());
   }
 
   private void checkAttempts(MetadataCommand command, MetadataEvent event, MetadataState before) {

@@ -21,6 +21,10 @@ public final class SimulatedDetectors {
   /// This many checks without a message end a session.
   private static final int SILENT_CHECKS_MAX = 2;
 
+  /// The same with production settings: the default `floe.replication.peer-timeout`.
+  private static final int PRODUCTION_SILENT_CHECKS_MAX =
+      (int) (2_000 * World.MILLISECOND / SimulatedHost.PRODUCTION_TICK_NANOS);
+
   /// In one check of this many, Pekko reports a node as unreachable that the data plane hears.
   private static final int MISJUDGED_ONE_IN = 150;
 
@@ -80,13 +84,22 @@ public final class SimulatedDetectors {
   }
 
   private boolean isHeard(NodeId other) {
-    return silentChecks.getOrDefault(other, SILENT_CHECKS_MAX) < SILENT_CHECKS_MAX;
+    int checksMax = node.hasProductionSettings() ? PRODUCTION_SILENT_CHECKS_MAX : SILENT_CHECKS_MAX;
+    return silentChecks.getOrDefault(other, checksMax) < checksMax;
   }
 
   /// The nodes that this node hears on the data plane.
   public Set<NodeId> heard() {
-    Set<NodeId> heard = new TreeSet<>(silentChecks.keySet());
-    heard.removeIf(other -> !isHeard(other));
+    // A real node suspects a peer after half of the timeout.
+    int checksMax =
+        node.hasProductionSettings() ? PRODUCTION_SILENT_CHECKS_MAX / 2 : SILENT_CHECKS_MAX;
+    Set<NodeId> heard = new TreeSet<>();
+    silentChecks.forEach(
+        (other, checks) -> {
+          if (checks < checksMax) {
+            heard.add(other);
+          }
+        });
     return heard;
   }
 
@@ -94,6 +107,7 @@ public final class SimulatedDetectors {
   public void askHeard(BiConsumer<NodeId, Set<NodeId>> onHeard) {
     for (SimulatedHost other : nodes) {
       if (other != node && hears(other) && other.livenessView().hears(node)) {
+        network.traffic.count(Traffic.LIVENESS, 2);
         Set<NodeId> heardThere = other.livenessView().heard();
         node.world.soon(
             ROUND_TRIP_NANOS_MAX,

@@ -47,6 +47,7 @@ import io.floe.simulation.cluster.writer.WriterShell;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -58,6 +59,11 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedHost implements ClusterStore.Listener {
   private static final long TICK_NANOS = 8 * World.MILLISECOND;
   private static final int PLAN_EVERY_TICKS = 4;
+
+  /// With production settings. A real node plans repairs and ticks an idle writer once a second.
+  static final long PRODUCTION_TICK_NANOS = 100 * World.MILLISECOND;
+
+  private static final int PRODUCTION_TICKS_PER_SECOND = 10;
 
   /// Number of the requests for the producer table at the end of a sealed segment. Any other one is
   /// for that at the base.
@@ -76,6 +82,9 @@ public final class SimulatedHost implements ClusterStore.Listener {
 
   /// Null in a run without compaction.
   public @Nullable ClusterCompaction compaction;
+
+  /// Null in a run in which [MetadataLog] stands in for Raft.
+  @Nullable QuorumShell quorum;
 
   public final int id;
   final List<SimulatedHost> nodes;
@@ -113,7 +122,7 @@ public final class SimulatedHost implements ClusterStore.Listener {
   private final TreeSet<SegmentId> finishing = new TreeSet<>();
 
   private boolean isMetadataAnswering = true;
-  public final Map<SegmentId, ReplicaShell> replicas = new TreeMap<>();
+  public final NavigableMap<SegmentId, ReplicaShell> replicas = new TreeMap<>();
 
   /// Peers, with their lives.
   public final Map<Integer, Long> sessions = new TreeMap<>();
@@ -196,6 +205,12 @@ public final class SimulatedHost implements ClusterStore.Listener {
 
   public WriterId writerId() {
     return new WriterId(nodeId(), new ProcessIncarnation(process));
+  }
+
+  /// Whether the node runs Raft and has the default timeouts and limits of a real node. Otherwise
+  /// they are small, so that a short run reaches all of them.
+  public boolean hasProductionSettings() {
+    return quorum != null;
   }
 
   public long process() {
@@ -355,6 +370,9 @@ public final class SimulatedHost implements ClusterStore.Listener {
     if (compaction != null) {
       compaction.history.starts(store);
     }
+    if (quorum != null) {
+      quorum.start();
+    }
     run(startup::start);
     world.after(1, inThisLife(this::tick));
   }
@@ -433,6 +451,12 @@ public final class SimulatedHost implements ClusterStore.Listener {
   public void keepDown(long nanos) {
     downUntilNanos = world.nowNanos() + nanos;
     crash(true);
+  }
+
+  /// Loses power, and stays down until [#start] is called.
+  public void powerOff() {
+    down();
+    store.losePower();
   }
 
   private void down() {
@@ -610,7 +634,9 @@ public final class SimulatedHost implements ClusterStore.Listener {
         seals.step(new SealEvent.Applied(metadata(), List.of(log.eventAt(applied))));
         repairs().applied(log.eventAt(applied));
       }
-      apply(before, metadata());
+      for (PartitionChange change : log.changesAt(applied)) {
+        apply(change.id(), change.before(), change.after());
+      }
       if (router != null) {
         router.applied(before, metadata(), log.eventAt(applied));
       }
@@ -618,18 +644,6 @@ public final class SimulatedHost implements ClusterStore.Listener {
         compactor.applied();
       }
       startup.applied(metadata());
-    }
-  }
-
-  private void apply(MetadataState before, MetadataState after) {
-    for (TopicRecord topic : after.topics()) {
-      for (PartitionRecord partition : topic.partitions()) {
-        PartitionId pid = new PartitionId(topic.id(), partition.index());
-        PartitionRecord old = before.partition(pid);
-        if (old == null || !old.chain().equals(partition.chain())) {
-          apply(pid, old, partition);
-        }
-      }
     }
   }
 
@@ -688,15 +702,21 @@ public final class SimulatedHost implements ClusterStore.Listener {
   }
 
   private void tick() {
-    world.after(TICK_NANOS, inThisLife(this::tick));
+    boolean isProduction = hasProductionSettings();
+    world.after(isProduction ? PRODUCTION_TICK_NANOS : TICK_NANOS, inThisLife(this::tick));
     ticks++;
     long now = world.nowNanos();
     isMetadataAnswering = !log.isAway();
-    List.copyOf(writing.writers.values()).forEach(writer -> writer.tick(now));
-    boolean isPlanDue = ticks % PLAN_EVERY_TICKS == 0;
+    boolean isPlanDue =
+        ticks % (isProduction ? PRODUCTION_TICKS_PER_SECOND : PLAN_EVERY_TICKS) == 0;
+    if (isPlanDue || !isProduction) {
+      List.copyOf(writing.writers.values()).forEach(writer -> writer.tick(now));
+    }
     if (seals != null) {
-      if (isPlanDue) {
+      if (isPlanDue || isProduction) {
         livenessView.check(seals::step);
+      }
+      if (isPlanDue) {
         repairs().tick();
       }
       seals.step(new SealEvent.Tick(world.below(Integer.MAX_VALUE), livenessView.heard()));

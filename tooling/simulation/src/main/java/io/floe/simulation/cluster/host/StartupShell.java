@@ -1,7 +1,6 @@
 package io.floe.simulation.cluster.host;
 
 import io.floe.consensus.BrokenInvariant;
-import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.quorum.ClusterId;
 import io.floe.consensus.node.NodeStartup;
@@ -24,12 +23,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Supplier;
 
 /// The simulator's shell of a [NodeStartup], for one incarnation of a node. No fault that the
 /// simulation injects may keep a node from starting, so a refused start breaks an invariant.
 final class StartupShell implements NodeStartup.Effects {
-  private static final String CLUSTER_ID = ClusterId.of(new UUID(1, Long.MIN_VALUE));
+  static final UUID CLUSTER_UUID = new UUID(1, Long.MIN_VALUE);
+  private static final String CLUSTER_ID = ClusterId.of(CLUSTER_UUID);
   private static final long OPEN_NANOS_MAX = 2 * World.MILLISECOND;
 
   private final SimulatedHost node;
@@ -104,22 +103,9 @@ final class StartupShell implements NodeStartup.Effects {
     core.applied(state);
   }
 
-  /// Retries until the command is answered, as the metadata session of a real node does.
   @Override
   public void propose(MetadataCommand command) {
-    submit(log.once(command));
-  }
-
-  private void submit(Supplier<Decision> entry) {
-    node.metadataClient.propose(
-        entry,
-        decision -> {
-          if (decision == null) {
-            submit(entry);
-          } else {
-            core.answered(decision);
-          }
-        });
+    node.metadataClient.proposeUntilAnswered(command, core::answered);
   }
 
   @Override

@@ -22,6 +22,7 @@ import io.floe.simulation.cluster.host.ClusterNetwork.Payload;
 import io.floe.simulation.cluster.host.SimulatedHost;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 
 /// The simulator's shell of a [ReplicaRouter], with the replicas that it runs, for one incarnation
@@ -30,14 +31,14 @@ public final class RouterShell implements ReplicaRouter.Host {
   private final SimulatedHost node;
   private final ClusterStore store;
   public final ReplicaRouter core;
-  final Map<SegmentId, ReplicaShell> replicas;
+  final NavigableMap<SegmentId, ReplicaShell> replicas;
 
   /// What the store's recovery found of the replicas that have not started yet.
   private final Map<SegmentId, ReplicaStart> recovered;
 
   public RouterShell(
       SimulatedHost node,
-      Map<SegmentId, ReplicaShell> replicas,
+      NavigableMap<SegmentId, ReplicaShell> replicas,
       Map<SegmentId, ReplicaStart> recovered) {
     this.node = node;
     this.replicas = replicas;
@@ -50,11 +51,12 @@ public final class RouterShell implements ReplicaRouter.Host {
 
   public void applied(MetadataState before, MetadataState after, MetadataEvent event) {
     List<ReplicaShell> fencedBeforeOpen =
-        replicas.values().stream()
+        replicas
+            .subMap(new SegmentId(before.nextSegmentId()), new SegmentId(after.nextSegmentId()))
+            .values()
+            .stream()
             .filter(
                 replica -> replica.isCreatedByFence && replica.core.state() == ReplicaState.FENCED)
-            .filter(replica -> replica.segment.id().value() >= before.nextSegmentId())
-            .filter(replica -> replica.segment.id().value() < after.nextSegmentId())
             .toList();
     core.applied(after, List.of(event));
     for (ReplicaShell replica : fencedBeforeOpen) {

@@ -71,7 +71,7 @@ public final class SchedulerShell implements SchedulerHost {
   }
 
   private long clockNanos() {
-    return node.world.nowNanos() * SPEED_UP;
+    return node.world.nowNanos() * (node.hasProductionSettings() ? 1 : SPEED_UP);
   }
 
   private void step(SchedulerEvent event) {
@@ -96,7 +96,9 @@ public final class SchedulerShell implements SchedulerHost {
   }
 
   public void tick() {
-    scrub();
+    if (!node.hasProductionSettings()) {
+      scrub(); // A real node takes a week for it.
+    }
     step(new SchedulerEvent.Tick(node.livenessView().now(), !node.store().isFull(), clockNanos()));
     step(new SchedulerEvent.TickEnded(clockNanos()));
   }

@@ -34,6 +34,7 @@ import java.util.Set;
 public final class SealShell implements SealEffects {
   private static final long MS = World.MILLISECOND;
   private static final long GONE_AFTER_NANOS = 150 * MS;
+  private static final long PRODUCTION_GONE_AFTER_NANOS = 600_000 * MS;
   private static final SealerSettings SEALER =
       new SealerSettings(20 * MS, 15 * MS, 80 * MS, 60 * MS);
   private static final SealCoordinator.Settings SETTINGS =
@@ -46,6 +47,7 @@ public final class SealShell implements SealEffects {
 
   private final SimulatedHost node;
   private final World<ClusterFault> world;
+  private final SealCoordinator.Settings settings;
   public final SealCoordinator core;
 
   /// Whether a failure detector has reported a change since the last tick.
@@ -54,6 +56,7 @@ public final class SealShell implements SealEffects {
   public SealShell(SimulatedHost node) {
     this.node = node;
     world = node.world;
+    settings = node.hasProductionSettings() ? SealCoordinator.Settings.DEFAULT : SETTINGS;
     NodeRules rules = new BuggyNodeRules(node);
     core =
         new SealCoordinator(
@@ -62,10 +65,10 @@ public final class SealShell implements SealEffects {
             new LivenessTracker(
                 node.nodeId(),
                 Set.of(),
-                GONE_AFTER_NANOS,
+                node.hasProductionSettings() ? PRODUCTION_GONE_AFTER_NANOS : GONE_AFTER_NANOS,
                 node.livenessView().deprioritized(),
                 rules),
-            node.bug == ClusterBug.SEALERS_PREEMPT_EACH_OTHER ? NO_DELAY : SETTINGS,
+            node.bug == ClusterBug.SEALERS_PREEMPT_EACH_OTHER ? NO_DELAY : settings,
             new SealCoordinator.Hooks(rules, new BuggySealerRules(node.bug), this::trace),
             this,
             world.nowNanos());
@@ -87,7 +90,7 @@ public final class SealShell implements SealEffects {
     if (core.isIdle()) {
       List<SealTrigger> needed =
           SealTriggers.plan(
-              node.livenessView().now(), node.nodeId(), SETTINGS.triggers(), _ -> false, Set.of());
+              node.livenessView().now(), node.nodeId(), settings.triggers(), _ -> false, Set.of());
       ClusterHistory.check(needed.isEmpty(), "liveness", "%s overlooks %s", node, needed);
     }
   }

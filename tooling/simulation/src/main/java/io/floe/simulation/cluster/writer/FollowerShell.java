@@ -3,6 +3,7 @@ package io.floe.simulation.cluster.writer;
 import io.floe.consensus.replication.core.FollowerEffects;
 import io.floe.consensus.replication.core.FollowerEvent;
 import io.floe.consensus.replication.core.FollowerSender;
+import io.floe.consensus.replication.core.FollowerSettings;
 import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.ReplicationMessage.Append;
@@ -36,7 +37,9 @@ final class FollowerShell implements FollowerEffects {
     segment = writer.segment;
     this.index = index;
     follower = segment.replicas().get(index);
-    core = new FollowerSender(segment.id(), segment.baseOffset(), follower, WriterShell.FOLLOWERS);
+    FollowerSettings settings =
+        node.hasProductionSettings() ? FollowerSettings.DEFAULT : WriterShell.FOLLOWERS;
+    core = new FollowerSender(segment.id(), segment.baseOffset(), follower, settings);
   }
 
   void step(FollowerEvent event) {

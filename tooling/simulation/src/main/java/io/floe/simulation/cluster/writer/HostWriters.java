@@ -24,6 +24,7 @@ import io.floe.simulation.cluster.history.ClusterHistory;
 import io.floe.simulation.cluster.host.ClusterNetwork.Payload;
 import io.floe.simulation.cluster.host.MetadataLog;
 import io.floe.simulation.cluster.host.SimulatedHost;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,6 +55,7 @@ public final class HostWriters {
   private final MetadataLog log;
   private final ClusterStore store;
   public final Map<PartitionId, WriterShell> writers = new TreeMap<>();
+  private final Map<SegmentId, WriterShell> writersBySegment = new HashMap<>();
   public final TreeSet<SegmentId> begun = new TreeSet<>();
 
   /// Partitions to write as soon as the producer table at the end of a segment is here.
@@ -70,17 +72,25 @@ public final class HostWriters {
   /// The process ends.
   public void clear() {
     writers.clear();
+    writersBySegment.clear();
     begun.clear();
     awaitedTables.clear();
   }
 
   public @Nullable WriterShell writerOf(SegmentId segment) {
-    for (WriterShell writer : writers.values()) {
-      if (writer.segment.id().equals(segment)) {
-        return writer;
-      }
+    return writersBySegment.get(segment);
+  }
+
+  private void register(WriterShell writer) {
+    WriterShell before = writers.put(writer.partition, writer);
+    if (before != null) {
+      writersBySegment.remove(before.segment.id());
     }
-    return null;
+    writersBySegment.put(writer.segment.id(), writer);
+  }
+
+  private WriterSettings settings() {
+    return host.hasProductionSettings() ? WriterSettings.DEFAULT : SETTINGS;
   }
 
   /// Not before the producer table is synced: the store drops it, and nobody can go on.
@@ -107,7 +117,7 @@ public final class HostWriters {
     return new WriterCore(
         SimulatedHost.changed(segment, segment.id(), endOffset),
         ProducerState.decode(table),
-        SETTINGS,
+        settings(),
         this::trace);
   }
 
@@ -146,7 +156,7 @@ public final class HostWriters {
     if (file.table != null) {
       WriterCore core = resumed(segment, file.endOffset(), file.tableAt(file.endOffset()).encode());
       host.replicas.remove(segment.id());
-      writers.put(pid, new WriterShell(host, pid, segment, core));
+      register(new WriterShell(host, pid, segment, core));
     }
   }
 
@@ -285,7 +295,7 @@ public final class HostWriters {
     ProducerState decoded = ProducerState.decode(table);
     TransactionGateRules rules =
         host.transactions == null ? TransactionGateRules.SAFE : host.transactions.rules.gate();
-    WriterCore core = new WriterCore(segment, decoded, SETTINGS, this::trace, rules);
+    WriterCore core = new WriterCore(segment, decoded, settings(), this::trace, rules);
     write(pid, segment, core, table);
   }
 
@@ -299,7 +309,7 @@ public final class HostWriters {
     store.putTable(file, table);
     boolean wasFenced = host.replicas.containsKey(segment.id());
     WriterShell writer = new WriterShell(host, pid, segment, core);
-    writers.put(pid, writer);
+    register(writer);
     if (wasFenced) {
       writer.step(new WriterEvent.Fenced()); // The fence came before OPEN.
     }

@@ -134,7 +134,12 @@ public final class WriterShell implements WriterEffects {
       }
     }
     boolean mayRotate = node.compaction == null || node.compaction.rotatesWriters;
-    settings = partition.index() % 3 != 0 && mayRotate ? ROTATED : BY_SIZE;
+    if (node.hasProductionSettings()) {
+      settings =
+          PartitionSettings.of(Objects.requireNonNull(node.metadata().topic(partition.topic())));
+    } else {
+      settings = partition.index() % 3 != 0 && mayRotate ? ROTATED : BY_SIZE;
+    }
     rules = new BuggyWriterRules(node.writerBug);
     diskStall = new DiskStallDetector(DISK_STALL_NANOS, TICK_NANOS_MAX, rules, world.nowNanos());
     authority = new WriterAuthority(node.writerId(), rules);
@@ -149,7 +154,8 @@ public final class WriterShell implements WriterEffects {
   void resume(WriterCore started) {
     core = started;
     events = new WriterEventQueue(core, this);
-    RollPolicy policy = new RollPolicy(settings, LIMITS, rules);
+    RollPolicy policy =
+        new RollPolicy(settings, node.hasProductionSettings() ? RollLimits.DEFAULT : LIMITS, rules);
     rolls = new RollCoordinator(partition, core, policy, rules, new Host(), new RollShell(this));
     appends = new AppendQueue<>(rolls, rules, new Admission());
   }
