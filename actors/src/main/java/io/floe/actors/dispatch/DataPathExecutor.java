@@ -15,7 +15,8 @@ import org.apache.pekko.dispatch.ForkJoinExecutorConfigurator;
 
 /// The executor of the actors that every append passes: routers, writers and replicas. When a
 /// network, store or transport thread sends to one that is idle, that thread runs it (see
-/// [InlineTasks]). Everything else goes to a fork-join pool. These actors must never block.
+/// [InlineTasks]). Everything else goes to a fork-join pool, as [PoolRounds]. These actors must
+/// never block.
 ///
 /// Pekko loads the class by its name in `reference.conf`.
 public final class DataPathExecutor extends ExecutorServiceConfigurator {
@@ -37,15 +38,17 @@ public final class DataPathExecutor extends ExecutorServiceConfigurator {
 
   private static final class Service extends AbstractExecutorService {
     private final ExecutorService pool;
+    private final PoolRounds rounds;
 
     Service(ExecutorService pool) {
       this.pool = pool;
+      rounds = new PoolRounds(pool);
     }
 
     @Override
     public void execute(Runnable task) {
-      if (!InlineTasks.tryTake(task, pool)) {
-        pool.execute(task);
+      if (!InlineTasks.tryTake(task, rounds)) {
+        rounds.execute(task);
       }
     }
 

@@ -95,6 +95,15 @@ final class FollowerLink implements FollowerEffects {
     return follower.node();
   }
 
+  boolean hasUntoldHighWatermark() {
+    return sender.hasUntoldHighWatermark();
+  }
+
+  /// Whether a tick may have to repeat a request to the follower, or a read of the file.
+  boolean isWaiting() {
+    return mustReadAgain || sender.isWaiting();
+  }
+
   void receive(SegmentWriterCommand.OfFollower message) {
     switch (message) {
       case SegmentWriterCommand.Followed followed -> followed(followed.event());

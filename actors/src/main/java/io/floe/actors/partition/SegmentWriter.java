@@ -58,8 +58,14 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   /// The metadata log answers in milliseconds. After this time a roll's outcome is unknown.
   private static final Duration ROLL_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final Duration TICK_MIN = Duration.ofMillis(20);
-  private static final Duration TICK_MAX = Duration.ofSeconds(1);
+  /// The cores' clocks are at most this old when they handle a message. It is also the time between
+  /// ticks while readers or a roll wait for one.
+  private static final long TICK_NANOS_MIN = 20_000_000;
+
+  /// While only timeouts run, of which the shortest takes twice as long.
+  private static final long TICK_NANOS_WAITING = 100_000_000;
+
+  private static final long TICK_NANOS_IDLE = 1_000_000_000;
 
   private final PartitionShared shared;
   private final PartitionState served;
@@ -89,8 +95,11 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   private long nextToken;
   private boolean isDraining;
   private boolean areFramesDue;
-  private Duration tick = TICK_MIN;
-  private boolean wasBusy = true;
+
+  /// Null without followers, and after the disk has stalled: there are no ticks then.
+  private WriterTimer.@Nullable Alarm alarm;
+
+  private long tickedNanos;
 
   /// When the last message came that found the segment open. A roll began with that message.
   private long lastOpenNanos;
@@ -131,7 +140,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     appends = new AppendQueue<>(rolls, rules, new Admission());
     diskStall =
         new DiskStallDetector(
-            shared.diskStallMax().toNanos(), TICK_MAX.toNanos(), rules, System.nanoTime());
+            shared.diskStallMax().toNanos(), TICK_NANOS_IDLE, rules, System.nanoTime());
     transactions =
         new WriterTransactions(
             served.id(), shared.transactions(), router, timers, core, events, appends, pending);
@@ -167,7 +176,12 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
       follower.step(new FollowerEvent.Tick(now));
     }
     plane.registerWriter(record.id(), inbox);
-    timers.startSingleTimer(SegmentWriterCommand.Tick.TICK, tick);
+    alarm =
+        WriterTimer.of(getContext().getSystem())
+            .alarm(() -> self.tell(SegmentWriterCommand.Tick.TICK));
+    // The first message starts the clock of the writer's core.
+    tickedNanos = now - TICK_NANOS_MIN;
+    setAlarm();
   }
 
   /// @param core a writer at the segment's base offset
@@ -193,6 +207,12 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     if (core.state() == WriterState.OPEN) {
       lastOpenNanos = now;
     }
+    // A busy writer ticks by itself, so the timer has to wake only those that get no messages.
+    if (command == SegmentWriterCommand.Tick.TICK
+        || (alarm != null && now - tickedNanos >= TICK_NANOS_MIN)) {
+      onTick(now);
+      afterMessage(now);
+    }
     switch (command) {
       case PartitionCommand.Append append -> appends.append(append, now);
       case PartitionCommand.Confirm confirm -> onConfirm(confirm);
@@ -211,7 +231,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
           rolls.settingsChanged(changed.settings(), now);
       case SegmentWriterCommand.OfFollower news -> onFollower(news);
       case SegmentWriterCommand.SendFrames _ -> onSendFrames();
-      case SegmentWriterCommand.Tick _ -> onTick(now);
+      case SegmentWriterCommand.Tick _ -> {}
       case SegmentWriterCommand.Stop stop -> onStop(stop, now);
       case SegmentWriterCommand.Drain _ -> isDraining = true;
       case SegmentWriterCommand.HandOver _ -> {
@@ -222,6 +242,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
       }
     }
     afterMessage(now);
+    setAlarm();
     return this;
   }
 
@@ -274,32 +295,46 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   }
 
   private void onTick(long now) {
+    tickedNanos = now;
     if (diskStall.check(now, segment.durableEnd(), segment.endOffset(), rolls.isSuperseded())) {
       String message =
           "the disk is stalled: no write to segment %s completed for %s"
               .formatted(core.segment().id(), shared.diskStallMax());
+      cancelAlarm();
       onFailed(new StoreException(StoreException.Category.FAILED, message), now);
       return;
     }
     toFollowers(new FollowerEvent.Tick(now));
     rolls.tick(now);
-    boolean isBusy = wasBusy || core.openRequests() > 0;
-    wasBusy = false;
-    // Ticks of an idle segment become rare, so that it costs almost nothing.
-    Duration twice = tick.multipliedBy(2);
-    tick = isBusy ? TICK_MIN : twice.compareTo(TICK_MAX) > 0 ? TICK_MAX : twice;
-    timers.startSingleTimer(SegmentWriterCommand.Tick.TICK, tick);
+  }
+
+  private void setAlarm() {
+    if (alarm != null) {
+      alarm.set(tickedNanos + tickNanos());
+    }
+  }
+
+  /// How long the next tick can wait.
+  private long tickNanos() {
+    boolean isUrgent = core.state() == WriterState.DRAINING;
+    boolean isWaiting = core.openRequests() > 0 || !confirmations.isEmpty();
+    for (FollowerLink follower : followers) {
+      isUrgent |= follower.hasUntoldHighWatermark();
+      isWaiting |= follower.isWaiting();
+    }
+    return isUrgent ? TICK_NANOS_MIN : isWaiting ? TICK_NANOS_WAITING : TICK_NANOS_IDLE;
+  }
+
+  private void cancelAlarm() {
+    if (alarm != null) {
+      alarm.cancel();
+      alarm = null;
+    }
   }
 
   private void onConfirm(PartitionCommand.Confirm confirm) {
     long token = nextToken++;
     confirmations.put(token, confirm.answer());
-    wasBusy = true;
-    if (tick.compareTo(TICK_MIN) > 0) {
-      // Only once: frequent checks would otherwise postpone the next tick indefinitely.
-      tick = TICK_MIN;
-      timers.startSingleTimer(SegmentWriterCommand.Tick.TICK, tick);
-    }
     events.step(new WriterEvent.LeadershipAsked(token));
   }
 
@@ -358,6 +393,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   }
 
   private void unregister() {
+    cancelAlarm();
     transactions.withdrawReport();
     DataPlane plane = shared.plane();
     if (plane != null) {
@@ -557,7 +593,6 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
             .transactions()
             .replay(core.segment().id(), append.info(), baseOffset, core.highWatermark());
       }
-      wasBusy = true;
       if (!areFramesDue && !followers.isEmpty()) {
         areFramesDue = true;
         getContext().getSelf().tell(SegmentWriterCommand.SendFrames.SEND_FRAMES);
@@ -567,7 +602,6 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     @Override
     public void advanceHighWatermark(long highWatermark) {
       served.highWatermarkAdvanced(highWatermark);
-      wasBusy = true;
       toFollowers(new FollowerEvent.HighWatermarkAdvanced(highWatermark));
     }
 

@@ -3,12 +3,14 @@ package io.floe.actors.replication;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
 import io.floe.consensus.placement.DeprioritizedNodes;
+import io.floe.consensus.replication.message.Envelope;
 import io.floe.consensus.replication.message.MalformedMessage;
 import io.floe.consensus.replication.message.ReplicationCodec;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.transport.Authentication;
 import io.floe.transport.DataAddress;
 import io.floe.transport.HandshakeRefusal;
@@ -23,9 +25,11 @@ import io.floe.transport.TransportStatistics;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -36,7 +40,8 @@ import org.slf4j.LoggerFactory;
 /// The way between the data planes of two nodes: messages of the replication cores, over the
 /// transport. It knows who on this node is meant by a message, and nothing of the protocol.
 ///
-/// Whatever is sent may be lost: the cores repeat what matters. Nothing here waits.
+/// Whatever is sent may be lost: the cores repeat what matters. Nothing here waits. Small messages
+/// to a peer leave together, through its [Outbox].
 ///
 /// Thread-safety: any thread.
 public final class DataPlane implements AutoCloseable {
@@ -56,9 +61,10 @@ public final class DataPlane implements AutoCloseable {
   private volatile @Nullable Owner owner;
   private volatile @Nullable Transport transport;
 
-  /// A header never holds up another thread's.
-  private final ThreadLocal<ByteBuffer> headers =
-      ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(ReplicationCodec.HEADER_BYTES_MAX));
+  private final Outboxes outboxes = new Outboxes(this::transport);
+
+  /// See [SharedEnvelope#unpin].
+  private final AtomicLong copyBytesLeft;
 
   /// Signs of life come eight times in the time after which a session is lost. Half of it without
   /// one is enough to agree with a node that has lost the session already.
@@ -68,6 +74,7 @@ public final class DataPlane implements AutoCloseable {
     this.self = settings.node();
     this.suspectNanos = settings.peerTimeout().toNanos() / 2;
     this.onFailed = onFailed;
+    this.copyBytesLeft = new AtomicLong(settings.heldBytesMax());
     this.calls = new PlaneCalls(self, new CallWire());
     calls.serve(PeerService.HEARD, (from, request, reply) -> reply.send(encode(heard())));
     calls.serve(
@@ -81,7 +88,7 @@ public final class DataPlane implements AutoCloseable {
   private final class CallWire implements PlaneCalls.Wire {
     @Override
     public Offer offer(NodeId to, StreamKind lane, ByteBuffer header, ByteBuffer bytes) {
-      return transport().offer(to, lane, header, bytes);
+      return outboxes.offerNow(to, lane, header, bytes);
     }
 
     @Override
@@ -125,6 +132,11 @@ public final class DataPlane implements AutoCloseable {
   public void owner(Owner heard) {
     owner = heard;
     sessions.keySet().forEach(heard::onSession);
+  }
+
+  /// Sets the cluster's feature level, which decides what peers can read.
+  public void featureLevel(FeatureLevel level) {
+    outboxes.featureLevel(level);
   }
 
   public DataAddress address() {
@@ -259,15 +271,10 @@ public final class DataPlane implements AutoCloseable {
     }
   }
 
-  /// Sends a message, and the bytes that belong to it behind it.
+  /// Sends a message, and the bytes that belong to it behind it. Within a [io.floe.model.Round] it
+  /// may leave as late as the round's end.
   public Offer offer(NodeId to, StreamKind lane, ReplicationMessage message, ByteBuffer... bytes) {
-    int sizeBytes = ReplicationCodec.sizeBytesMax(message);
-    ByteBuffer header =
-        sizeBytes <= ReplicationCodec.HEADER_BYTES_MAX
-            ? headers.get().clear()
-            : ByteBuffer.allocate(sizeBytes);
-    ReplicationCodec.encode(message, header);
-    return transport().offer(to, lane, header.flip(), bytes);
+    return outboxes.offer(to, lane, message, bytes);
   }
 
   /// Calls once when an offer may succeed again.
@@ -335,14 +342,45 @@ public final class DataPlane implements AutoCloseable {
       calls.received(from, received);
       return;
     }
+    if (Envelope.isEnvelope(bytes)) {
+      receivedEnvelope(from, received);
+      return;
+    }
     try {
       message = ReplicationCodec.decode(bytes);
     } catch (MalformedMessage e) {
-      received.release();
-      LOG.atWarn().addKeyValue("from", from).log("unreadable message: {}", e.getMessage());
+      drop(from, received, e);
       return;
     }
-    boolean isBehind = bytes.hasRemaining();
+    deliver(from, message, received);
+  }
+
+  private void receivedEnvelope(NodeId from, Received received) {
+    List<Envelope.Part> parts;
+    try {
+      parts = Envelope.decode(received.bytes());
+    } catch (MalformedMessage e) {
+      drop(from, received, e);
+      return;
+    }
+    SharedEnvelope envelope = new SharedEnvelope(received, copyBytesLeft);
+    try {
+      for (Envelope.Part part : parts) {
+        deliver(from, part.message(), envelope.part(part.bytes()));
+      }
+    } finally {
+      envelope.release();
+    }
+  }
+
+  private static void drop(NodeId from, Received received, MalformedMessage cause) {
+    received.release();
+    LOG.atWarn().addKeyValue("from", from).log("unreadable message: {}", cause.getMessage());
+  }
+
+  /// @param received positioned behind the message; released here unless its bytes are passed on
+  private void deliver(NodeId from, ReplicationMessage message, Received received) {
+    boolean isBehind = received.bytes().hasRemaining();
     boolean isTaken = false;
     try {
       dispatch(from, message, isBehind ? received : null);
@@ -438,6 +476,7 @@ public final class DataPlane implements AutoCloseable {
 
     @Override
     public void onSession(NodeId peer, long sessionNumber, ProcessIncarnation incarnation) {
+      outboxes.opened(peer);
       sessions.put(peer, true);
       writers.values().forEach(writer -> writer.onSession(peer, true));
       Owner heard = owner;
@@ -449,6 +488,7 @@ public final class DataPlane implements AutoCloseable {
     @Override
     public void onSessionLost(NodeId peer, long sessionNumber, String cause) {
       LOG.atInfo().addKeyValue("peer", peer).addKeyValue("cause", cause).log("data session lost");
+      outboxes.lost(peer);
       sessions.remove(peer);
       fetches.lost(peer);
       calls.lost(peer);

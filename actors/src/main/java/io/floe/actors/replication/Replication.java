@@ -118,6 +118,7 @@ public final class Replication {
     metadata = new AtomicReference<>(state);
     metadataLog = parts.metadataLog();
     plane = parts.plane();
+    plane.featureLevel(state.featureLevel());
     self = parts.self().node();
     failoverSeals = new FailoverSeals(self, parts.metrics());
     ReadableEnds readable = parts.readable();
@@ -264,6 +265,7 @@ public final class Replication {
   /// Entries were applied.
   public void applied(List<AppliedEntry> entries) {
     metadata.set(entries.getLast().state());
+    plane.featureLevel(entries.getLast().state().featureLevel());
     host.tell(new ReplicaHost.Applied(entries));
     for (AppliedEntry entry : entries) {
       seals.tell(new SealActor.Event(new SealEvent.Applied(entry.state(), entry.events())));

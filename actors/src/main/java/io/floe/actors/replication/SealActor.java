@@ -16,6 +16,7 @@ import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.Round;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.MetadataState;
 import java.time.Duration;
@@ -126,8 +127,9 @@ final class SealActor extends AbstractMatchingBehavior<SealActor.Command> implem
     return this;
   }
 
+  /// The fences of one step reach each peer in few messages.
   private void step(SealEvent event) {
-    coordinator.step(event, System.nanoTime());
+    Round.run(() -> coordinator.step(event, System.nanoTime()));
   }
 
   private void onTick() {

@@ -235,6 +235,9 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
   private void inOrder(ReplicaCommand command) {
     if (!waitingForRoom.isEmpty() || !judge(command)) {
       waitingForRoom.add(command);
+      if (command instanceof ReplicaCommand.Message message && message.bytes() != null) {
+        SharedEnvelope.unpin(message.bytes());
+      }
     }
   }
 

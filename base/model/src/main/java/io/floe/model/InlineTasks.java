@@ -14,15 +14,18 @@ import java.util.concurrent.RejectedExecutionException;
 /// What does not fit into a short time goes to its executor, so a busy loop shares its work with
 /// the other cores. The time is checked between tasks, so a task must limit its own.
 ///
+/// The time between the two calls is one [Round].
+///
 /// Thread-safety: an instance belongs to the thread that got it. Source: ADR 37.
 public final class InlineTasks {
   /// Several times the cost of a hand-off, and less than a client notices.
-  static final long BUDGET_NANOS = 200_000;
+  public static final long BUDGET_NANOS = 200_000;
 
   private static final ThreadLocal<InlineTasks> OF_THREAD = new ThreadLocal<>();
 
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private final ArrayDeque<Executor> executors = new ArrayDeque<>();
+  private final Round round = new Round();
   private boolean isCollecting;
 
   private InlineTasks() {}
@@ -55,13 +58,14 @@ public final class InlineTasks {
   public static void release() {
     InlineTasks own = OF_THREAD.get();
     if (own != null) {
-      own.handOverAll();
+      own.flushAndHandOver();
     }
   }
 
   /// Takes tasks until [#run], which must follow even after an exception.
   public void collect() {
     isCollecting = true;
+    round.enter();
   }
 
   /// Runs the tasks, and those that they cause, in order.
@@ -77,13 +81,18 @@ public final class InlineTasks {
       }
     } finally {
       isCollecting = false;
-      handOverAll();
+      round.leave();
+      flushAndHandOver();
     }
   }
 
-  private void handOverAll() {
-    while (!tasks.isEmpty()) {
-      handOver(tasks.remove(), executors.remove());
+  private void flushAndHandOver() {
+    try {
+      round.flush();
+    } finally {
+      while (!tasks.isEmpty()) {
+        handOver(tasks.remove(), executors.remove());
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,25 @@ final class InlineTasksTest {
     pool.forEach(Runnable::run);
 
     assertThat(ran).containsExactly("first", "second", "caused");
+  }
+
+  @Test
+  void whatWasDeferredRunsOnceAtTheEndAndBeforeSlowWork() {
+    Runnable flush = () -> ran.add("flush");
+    InlineTasks.ofThisThread().collect();
+    Round round = Objects.requireNonNull(Round.current());
+    round.defer(flush);
+    InlineTasks.release();
+    round.defer(flush);
+    offer(
+        () -> {
+          round.defer(flush);
+          ran.add("task");
+        });
+    InlineTasks.ofThisThread().run();
+
+    assertThat(ran).containsExactly("flush", "task", "flush");
+    assertThat(Round.current()).isNull();
   }
 
   @Test

@@ -95,6 +95,16 @@ public final class FollowerSender {
     return lag.isLagging() || isUseless;
   }
 
+  /// Whether a tick would tell the follower a newer high watermark, unless a frame does so first.
+  public boolean hasUntoldHighWatermark() {
+    return isSessionOpen && !isFenced && isStatusKnown && highWatermark > toldHighWatermark;
+  }
+
+  /// Whether the follower owes an answer, so that a tick may have to ask for it.
+  public boolean isWaiting() {
+    return isSessionOpen && !isFenced && (!isStatusKnown || !isReady || ackedEnd < nextOffset);
+  }
+
   /// Takes one event and says what is to be done.
   public void step(FollowerEvent event, FollowerEffects effects) {
     if (isStepping) {
@@ -297,8 +307,7 @@ public final class FollowerSender {
     if (!isSessionOpen || isFenced) {
       return;
     }
-    boolean isWaiting = !isStatusKnown || !isReady || ackedEnd < nextOffset;
-    if (isWaiting && now - newsNanos >= settings.resendNanos()) {
+    if (isWaiting() && now - newsNanos >= settings.resendNanos()) {
       ask(effects);
     }
     if (isStatusKnown && !isSending) {

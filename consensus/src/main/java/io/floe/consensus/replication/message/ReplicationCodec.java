@@ -69,7 +69,7 @@ public final class ReplicationCodec {
   public static final int HEADER_BYTES_MAX = 1_024;
 
   private static final int REPLICA_BYTES = 12;
-  private static final int PAIR_BYTES = 16;
+  static final int PAIR_BYTES = 16;
 
   private static final int APPEND = 1;
   private static final int HIGH_WATERMARKS = 2;
@@ -96,6 +96,9 @@ public final class ReplicationCodec {
 
   /// A [Status] with its `doubtEnd`, which [#STATUS] lacks. Only from feature level 6.
   private static final int STATUS_IN_DOUBT = 23;
+
+  /// Several messages; see [Envelope]. Only from feature level 6.
+  static final int ENVELOPE = 24;
 
   private ReplicationCodec() {}
 
@@ -127,14 +130,14 @@ public final class ReplicationCodec {
       case HighWatermarks m -> {
         count(out.put((byte) HIGH_WATERMARKS), m.segments().size(), SEGMENTS_MAX);
         for (HighWatermark each : m.segments()) {
-          out.putLong(each.segment().value()).putLong(each.highWatermark());
+          element(out, each);
         }
       }
       case Acks m -> {
         out.put((byte) ACKS).putLong(m.store().value()).putLong(m.life());
         count(out, m.segments().size(), SEGMENTS_MAX);
         for (DurableEnd each : m.segments()) {
-          out.putLong(each.segment().value()).putLong(each.endOffset());
+          element(out, each);
         }
       }
       case Nack m ->
@@ -228,6 +231,14 @@ public final class ReplicationCodec {
     buffer.position(buffer.position() + out.position());
   }
 
+  static void element(ByteBuffer out, HighWatermark mark) {
+    out.putLong(mark.segment().value()).putLong(mark.highWatermark());
+  }
+
+  static void element(ByteBuffer out, DurableEnd end) {
+    out.putLong(end.segment().value()).putLong(end.endOffset());
+  }
+
   /// The order of an enum's values is part of the wire format: they may only grow at the end.
   @SuppressWarnings("EnumOrdinal")
   private static byte code(Enum<?> value) {
@@ -317,6 +328,7 @@ public final class ReplicationCodec {
       case FETCHED_TABLE -> fetchedTable(in);
       case ASK_SUMMARY -> new AskSummary(in.i64(), in.segment());
       case SUMMARY -> new Summary(in.i64(), in.segment(), in.offset(), in.offset());
+      case ENVELOPE -> throw new MalformedMessage("an envelope where a single message must be");
       default -> throw new MalformedMessage("unknown type " + type);
     };
   }

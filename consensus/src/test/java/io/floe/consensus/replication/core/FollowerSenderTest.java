@@ -101,6 +101,25 @@ class FollowerSenderTest {
   }
 
   @Test
+  void saysWhenItNeedsATick() {
+    assertThat(sender.isWaiting()).as("without a session").isFalse();
+    step(new SessionOpened());
+    assertThat(sender.isWaiting()).as("for the status").isTrue();
+    step(status(1, 10, 10));
+    step(new FollowerEvent.Appended(11, 50));
+    step(new FollowerEvent.Sent(10, 11, 50));
+    assertThat(sender.isWaiting()).as("for the ack").isTrue();
+    assertThat(sender.hasUntoldHighWatermark()).isFalse();
+    step(ack(11));
+    step(new FollowerEvent.HighWatermarkAdvanced(11));
+    assertThat(sender.isWaiting()).isFalse();
+    assertThat(sender.hasUntoldHighWatermark()).isTrue();
+
+    assertThat(step(new FollowerEvent.Tick(20 * MILLIS))).containsExactly("hw 11");
+    assertThat(sender.hasUntoldHighWatermark()).isFalse();
+  }
+
+  @Test
   void tellsTheWriterOfARestartedFollowersDoubt() {
     connect();
     assertThat(step(new StatusTold(new Status(SEGMENT, STORE, 2, 10, 10, 0, true, 99))))
