@@ -17,7 +17,6 @@ import java.net.URI;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -254,17 +253,7 @@ public final class TestCluster implements AutoCloseable {
 
   /// A script that is the launcher, where the node lives.
   private Path entrance(int id) throws IOException {
-    List<String> enter = network.enter(id);
-    if (enter.isEmpty()) {
-      return launcher(id);
-    }
-    Path script = directory.resolve("logs").resolve("enter-" + id);
-    String text = "#!/bin/sh\nexec " + String.join(" ", enter) + " '" + launcher(id) + "' \"$@\"\n";
-    if (!Files.exists(script) || !Files.readString(script).equals(text)) {
-      Files.writeString(script, text);
-      Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
-    }
-    return script;
+    return network.entrance(id, launcher(id), directory.resolve("logs").resolve("enter-" + id));
   }
 
   /// Starts nodes 1 to `count` and waits until each accepts clients.

@@ -12,6 +12,10 @@ final class Loopback implements Network {
     this.reason = reason;
   }
 
+  String reason() {
+    return reason;
+  }
+
   @Override
   public boolean canDrop() {
     return false;

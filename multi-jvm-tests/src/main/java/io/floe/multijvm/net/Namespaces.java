@@ -87,6 +87,25 @@ final class Namespaces implements Network {
     return prefix + "hub";
   }
 
+  Path hubFile() {
+    return NAMES.resolve(hub());
+  }
+
+  /// The file of the namespace of a node that exists.
+  Path file(int node) {
+    return node == CLIENTS ? Path.of("/proc/self/ns/net") : NAMES.resolve(names.get(node));
+  }
+
+  /// A node's end of its link.
+  String device(int node) {
+    return node == CLIENTS ? hostLink : "eth0";
+  }
+
+  /// The bridge's end of a node's link.
+  static String port(int node) {
+    return node == CLIENTS ? "clients" : "n" + node;
+  }
+
   private void makeHub() throws IOException {
     Programs.run("ip", "netns", "add", hub());
     Programs.run("ip", "link", "set", "lo", "up");
@@ -118,7 +137,7 @@ final class Namespaces implements Network {
       String name = prefix + "n" + node;
       Programs.run("ip", "netns", "add", name);
       names.put(node, name);
-      String link = "n" + node;
+      String link = port(node);
       Programs.run(
           "ip", "-n", hub(), "link", "add", link, "type", "veth", "peer", "name", "eth0", "netns",
           name);

@@ -1,6 +1,9 @@
 package io.floe.multijvm.net;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
 /// Where the nodes of one test cluster live, and what passes between them. Node 0 is the process of
@@ -23,6 +26,21 @@ public interface Network extends AutoCloseable {
   /// What a command line has to begin with to run where the node lives. It replaces itself with the
   /// command, so that the process keeps its id.
   List<String> enter(int node) throws IOException;
+
+  /// An executable that runs `program` where the node lives: the program itself on loopback, and
+  /// otherwise `script`, which is written for that.
+  default Path entrance(int node, Path program, Path script) throws IOException {
+    List<String> enter = enter(node);
+    if (enter.isEmpty()) {
+      return program;
+    }
+    String text = "#!/bin/sh\nexec " + String.join(" ", enter) + " '" + program + "' \"$@\"\n";
+    if (!Files.exists(script) || !Files.readString(script).equals(text)) {
+      Files.writeString(script, text);
+      Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+    return script;
+  }
 
   /// Gives a node another IP address. The old one vanishes, so its connections get no reset.
   void renumber(int node) throws IOException;
