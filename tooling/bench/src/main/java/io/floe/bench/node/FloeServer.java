@@ -3,11 +3,13 @@ package io.floe.bench.node;
 import io.floe.actors.node.FreePorts;
 import io.floe.cli.process.NodeProcess;
 import io.floe.cli.process.ReadyLine;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /// Floe as a user starts it, by the launcher: one node, or several as one cluster.
@@ -28,34 +30,46 @@ final class FloeServer implements Server {
   /// @param directory for data and log
   /// @param javaOptions on top of what the launcher gives
   static FloeServer start(Path home, Path directory, String javaOptions)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     return start(home, directory, javaOptions, 1);
   }
 
   /// As many nodes as one cluster.
   static FloeServer start(Path home, Path directory, String javaOptions, int nodes)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     return start(home, directory, javaOptions, nodes, List.of());
   }
 
   /// With more options of `floe start`.
   static FloeServer start(
       Path home, Path directory, String javaOptions, int nodes, List<String> options)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
+    return start(home, directory, javaOptions, Hosts.loopback(nodes), _ -> options);
+  }
+
+  /// On any hosts.
+  ///
+  /// @param options more options of `floe start`, by node id
+  static FloeServer start(
+      Path home, Path directory, String javaOptions, Hosts hosts, IntFunction<List<String>> options)
+      throws IOException, InterruptedException {
     List<String> addresses = new ArrayList<>();
-    for (int i = 0; i < nodes; i++) {
-      addresses.add("127.0.0.1:" + (nodes == 1 ? 0 : FreePorts.next()));
+    for (int id = 1; id <= hosts.count(); id++) {
+      addresses.add(hosts.address(id) + ":" + (hosts.count() == 1 ? 0 : FreePorts.next()));
     }
     FloeServer server = new FloeServer();
     try {
-      for (int i = 0; i < nodes; i++) {
-        server.launch(home, directory, javaOptions, addresses, i, options);
+      for (int id = 1; id <= hosts.count(); id++) {
+        Path launcher = hosts.entrance(id, home.resolve("floe"), directory.resolve("enter-" + id));
+        List<String> arguments = arguments(directory, id, hosts.address(id), addresses);
+        arguments.addAll(options.apply(id));
+        server.launch(launcher, arguments, javaOptions, directory.resolve("floe-" + id + ".log"));
       }
       for (NodeProcess process : server.processes) {
         server.ready.add(process.awaitReady(START_LIMIT));
       }
       return server;
-    } catch (RuntimeException | InterruptedException e) {
+    } catch (RuntimeException | IOException | InterruptedException e) {
       server.close();
       throw e;
     }
@@ -66,37 +80,37 @@ final class FloeServer implements Server {
     return directory.resolve("data-" + node);
   }
 
-  private void launch(
-      Path home,
-      Path directory,
-      String javaOptions,
-      List<String> addresses,
-      int index,
-      List<String> options) {
+  private static List<String> arguments(
+      Path directory, int id, String host, List<String> addresses) {
     List<String> arguments =
         new ArrayList<>(
             List.of(
                 "--data-dir",
-                dataDirectory(directory, index + 1).toString(),
+                dataDirectory(directory, id).toString(),
                 "--node-id",
-                Integer.toString(index + 1),
+                Integer.toString(id),
                 "--kafka",
-                "127.0.0.1:0",
+                host + ":0",
                 "--native",
-                "127.0.0.1:0",
+                host + ":0",
                 "--cluster",
-                addresses.get(index)));
-    arguments.addAll(options);
+                addresses.get(id - 1)));
     if (addresses.size() > 1) {
       arguments.addAll(List.of("--seeds", String.join(",", addresses)));
     }
+    return arguments;
+  }
+
+  private void launch(Path launcher, List<String> arguments, String javaOptions, Path log) {
+    // The launcher looks whether sources changed, as it does for a user, unless the user forbids
+    // it.
+    String noBuild = System.getenv().getOrDefault("FLOE_NO_BUILD", "0");
     NodeProcess process =
         NodeProcess.launch(
-            home.resolve("floe"),
+            launcher,
             arguments,
-            // The launcher looks whether sources changed, as it does for a user.
-            Map.of("FLOE_NO_BUILD", "0", "FLOE_JAVA_OPTS", javaOptions),
-            directory.resolve("floe-" + (index + 1) + ".log"));
+            Map.of("FLOE_NO_BUILD", noBuild, "FLOE_JAVA_OPTS", javaOptions),
+            log);
     ProcessHandle.of(process.pid()).ifPresent(Children::add);
     processes.add(process);
   }

@@ -35,7 +35,20 @@ final class JavaProcess {
       List<String> arguments,
       Path output)
       throws IOException {
-    List<String> command = new ArrayList<>();
+    return start(what, List.of(), jvmOptions, classPath, mainClass, arguments, output);
+  }
+
+  /// @param prefix a command that replaces itself with the JVM, such as `nsenter`
+  static JavaProcess start(
+      String what,
+      List<String> prefix,
+      List<String> jvmOptions,
+      String classPath,
+      String mainClass,
+      List<String> arguments,
+      Path output)
+      throws IOException {
+    List<String> command = new ArrayList<>(prefix);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(jvmOptions);
     command.add("-cp");

@@ -1,9 +1,9 @@
 package io.floe.bench.node;
 
 import io.floe.actors.node.FreePorts;
+import io.floe.actors.node.HostPort;
 import io.floe.bench.BenchException;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// Kafka as combined brokers and controllers, one or several, with the settings and JVM flags that
 /// its own scripts use.
@@ -42,16 +43,19 @@ final class KafkaServer implements Server {
           "--enable-native-access=ALL-UNNAMED");
 
   private final List<JavaProcess> processes = new ArrayList<>();
-  private final List<Integer> brokerPorts = new ArrayList<>();
-  private final List<Integer> controllerPorts = new ArrayList<>();
+  private final List<HostPort> brokers = new ArrayList<>();
+  private final List<HostPort> controllers = new ArrayList<>();
+  private final Hosts hosts;
   private final Path directory;
   private final List<String> flags = new ArrayList<>();
   private String moreListeners = "";
   private String moreSettings = "";
+  private @Nullable NodeKeys keys;
   private Duration startTime = Duration.ZERO;
 
-  private KafkaServer(Path directory, List<String> heapFlags) {
+  private KafkaServer(Path directory, List<String> heapFlags, Hosts hosts) {
     this.directory = directory;
+    this.hosts = hosts;
     flags.addAll(heapFlags);
     flags.addAll(FLAGS);
   }
@@ -65,7 +69,18 @@ final class KafkaServer implements Server {
   /// As many brokers, each a controller too, as one cluster.
   static KafkaServer start(Path directory, List<String> heapFlags, int nodes)
       throws IOException, InterruptedException {
-    return start(new KafkaServer(directory, heapFlags), nodes);
+    return start(directory, heapFlags, Hosts.loopback(nodes), null);
+  }
+
+  /// On any hosts.
+  ///
+  /// @param keys for mutual TLS between brokers and between controllers; null for plaintext
+  static KafkaServer start(
+      Path directory, List<String> heapFlags, Hosts hosts, @Nullable NodeKeys keys)
+      throws IOException, InterruptedException {
+    KafkaServer server = new KafkaServer(directory, heapFlags, hosts);
+    server.keys = keys;
+    return start(server);
   }
 
   /// One broker with a second listener, which has TLS.
@@ -73,22 +88,20 @@ final class KafkaServer implements Server {
   /// @param keyStore PEM, with the key and the certificate
   static KafkaServer startWithTls(Path directory, List<String> heapFlags, int port, Path keyStore)
       throws IOException, InterruptedException {
-    KafkaServer server = new KafkaServer(directory, heapFlags);
+    KafkaServer server = new KafkaServer(directory, heapFlags, Hosts.loopback(1));
     server.moreListeners = ",SSL://127.0.0.1:" + port;
     server.moreSettings =
         """
-        listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL
         ssl.keystore.type=PEM
         ssl.keystore.location=%s
         """
             .formatted(keyStore);
-    return start(server, 1);
+    return start(server);
   }
 
-  private static KafkaServer start(KafkaServer server, int nodes)
-      throws IOException, InterruptedException {
+  private static KafkaServer start(KafkaServer server) throws IOException, InterruptedException {
     try {
-      server.begin(nodes);
+      server.begin();
       return server;
     } catch (RuntimeException | IOException | InterruptedException e) {
       server.close();
@@ -96,17 +109,18 @@ final class KafkaServer implements Server {
     }
   }
 
-  private void begin(int nodes) throws IOException, InterruptedException {
-    for (int i = 0; i < nodes; i++) {
-      brokerPorts.add(FreePorts.next());
-      controllerPorts.add(FreePorts.next());
+  private void begin() throws IOException, InterruptedException {
+    int nodes = hosts.count();
+    for (int id = 1; id <= nodes; id++) {
+      brokers.add(new HostPort(hosts.address(id), FreePorts.next()));
+      controllers.add(new HostPort(hosts.address(id), FreePorts.next()));
     }
     String clusterId = Uuid.randomUuid().toString();
     for (int id = 1; id <= nodes; id++) {
       Path config = config(id);
       JavaProcess.start(
               "Kafka's format",
-              List.of("-Xmx256m"),
+              List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"),
               ClassPaths.kafka(),
               "kafka.tools.StorageTool",
               List.of("format", "-t", clusterId, "-c", config.toString()),
@@ -126,6 +140,7 @@ final class KafkaServer implements Server {
   private JavaProcess launch(int id) throws IOException {
     return JavaProcess.start(
         "Kafka",
+        hosts.enter(id),
         flags,
         ClassPaths.kafka(),
         "kafka.Kafka",
@@ -153,10 +168,16 @@ final class KafkaServer implements Server {
 
   private Path config(int id) throws IOException {
     Path file = directory.resolve("server-" + id + ".properties");
-    int nodes = brokerPorts.size();
+    int nodes = hosts.count();
     List<String> voters = new ArrayList<>();
     for (int i = 0; i < nodes; i++) {
-      voters.add((i + 1) + "@127.0.0.1:" + controllerPorts.get(i));
+      voters.add((i + 1) + "@" + controllers.get(i));
+    }
+    String listeners = moreListeners;
+    String settings = moreSettings;
+    if (keys != null) {
+      listeners += ",SSL://" + hosts.address(id) + ":" + FreePorts.next();
+      settings += keys.kafkaSettings(id);
     }
     Files.writeString(
         file,
@@ -164,10 +185,11 @@ final class KafkaServer implements Server {
         process.roles=broker,controller
         node.id=%4$d
         controller.quorum.voters=%5$s
-        listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d%8$s
-        advertised.listeners=PLAINTEXT://127.0.0.1:%1$d%8$s
+        listeners=PLAINTEXT://%1$s,CONTROLLER://%2$s%8$s
+        advertised.listeners=PLAINTEXT://%1$s%8$s
         controller.listener.names=CONTROLLER
-        inter.broker.listener.name=PLAINTEXT
+        listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:%10$s
+        inter.broker.listener.name=%10$s
         log.dirs=%3$s
         default.replication.factor=%6$d
         min.insync.replicas=%7$d
@@ -182,22 +204,23 @@ final class KafkaServer implements Server {
         %9$s
         """
             .formatted(
-                brokerPorts.get(id - 1),
-                controllerPorts.get(id - 1),
+                brokers.get(id - 1),
+                controllers.get(id - 1),
                 directory.resolve("data-" + id),
                 id,
                 String.join(",", voters),
                 nodes,
                 nodes / 2 + 1,
-                moreListeners,
-                moreSettings));
+                listeners,
+                settings,
+                keys == null ? "PLAINTEXT" : "SSL"));
     return file;
   }
 
   private void awaitAnswer(int id, long beganNanos) throws InterruptedException {
     JavaProcess process = processes.get(id - 1);
-    int port = brokerPorts.get(id - 1);
-    while (!isListening(port)) {
+    HostPort broker = brokers.get(id - 1);
+    while (!isListening(broker)) {
       if (!process.isAlive()) {
         throw new BenchException("Kafka ended before it was ready" + process.tail());
       }
@@ -207,9 +230,9 @@ final class KafkaServer implements Server {
       Thread.sleep(POLL_MILLIS);
     }
     try (Admin admin =
-        Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, "127.0.0.1:" + port))) {
+        Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, broker.toString()))) {
       while (admin.describeCluster().nodes().get(START_LIMIT.toSeconds(), TimeUnit.SECONDS).size()
-          < brokerPorts.size()) {
+          < brokers.size()) {
         if (System.nanoTime() - beganNanos > START_LIMIT.toNanos()) {
           throw new BenchException("Kafka did not form a cluster in " + START_LIMIT);
         }
@@ -220,9 +243,9 @@ final class KafkaServer implements Server {
     }
   }
 
-  private static boolean isListening(int port) {
+  private static boolean isListening(HostPort broker) {
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 100);
+      socket.connect(new InetSocketAddress(broker.host(), broker.port()), 100);
       return true;
     } catch (IOException e) {
       return false;
@@ -236,7 +259,7 @@ final class KafkaServer implements Server {
 
   @Override
   public String bootstrap() {
-    return brokerPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+    return brokers.stream().map(HostPort::toString).collect(Collectors.joining(","));
   }
 
   @Override
@@ -256,6 +279,8 @@ final class KafkaServer implements Server {
 
   @Override
   public void close() {
-    processes.forEach(process -> Children.end(process.handle(), STOP_SECONDS));
+    // The last broker of a cluster would wait in vain for a controller's consent.
+    int seconds = hosts.count() == 1 ? STOP_SECONDS : 0;
+    processes.forEach(process -> Children.end(process.handle(), seconds));
   }
 }

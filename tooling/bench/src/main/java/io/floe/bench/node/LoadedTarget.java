@@ -50,6 +50,11 @@ final class LoadedTarget implements AutoCloseable {
     return CpuTime.of(target.server().pids());
   }
 
+  /// Creates the workload's topic now, instead of with its next step.
+  void prepare(ServerWorkload workload) throws IOException, InterruptedException {
+    var _ = generator(workload);
+  }
+
   /// @param recordsPerSecond 0 for as many as the server takes
   Step produce(ServerWorkload workload, long recordsPerSecond, Duration duration)
       throws IOException, InterruptedException {

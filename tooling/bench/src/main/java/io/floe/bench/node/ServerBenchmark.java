@@ -19,19 +19,24 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `floe bench server`: Floe and Kafka under a load generator that costs little, beside what the
-/// device can do. Both run all the time, and one is loaded at a time.
+/// device can do. Both run all the time, and one is loaded at a time. Encryption is set when a node
+/// starts, so that workload gets servers of its own after the others have stopped.
 public final class ServerBenchmark {
   private static final int SECONDS = 3;
   private static final int NODES_MAX = 9;
   private static final double SETTLED_PERCENT = 5;
   private static final Duration WARM_UP_STEP = Duration.ofSeconds(2);
-  private static final Duration WARM_UP_MAX = Duration.ofMinutes(4);
+  private static final int WARM_UP_SECONDS = 240;
 
   /// Otherwise a step would overwrite the files of the previous step's topic, which is faster than
   /// filling new ones.
@@ -50,8 +55,20 @@ public final class ServerBenchmark {
         names = "--only",
         split = ",",
         paramLabel = "WORKLOAD",
-        description = "Some of bulk (with the reads), small, wide, lone, idempotent and lz4.")
+        description =
+            "Some of bulk (with the reads), small, wide, lone, idempotent and lz4, and for a cluster"
+                + " loss, delay and encrypted.")
     List<ServerWorkload> only = new ArrayList<>();
+
+    @Option(
+        names = "--warm-up",
+        paramLabel = "SECONDS",
+        description =
+            "End a system's warm-up after about this time, even if its JIT compilers are still busy"
+                + " (default: "
+                + WARM_UP_SECONDS
+                + "; 0 with --quick).")
+    @Nullable Integer warmUpSeconds;
 
     @Mixin ChartOption charts = new ChartOption();
 
@@ -64,50 +81,117 @@ public final class ServerBenchmark {
   private final Options options;
   private final Path disk;
   private final Duration step;
-  private final List<ServerWorkload> workloads;
-  private final List<ServerWorkload> paced;
+  private final Duration warmUpLimit;
+  private final ServerLinks links;
   private final ServerReport report;
   private final Map<String, String> settings = new TreeMap<>();
+  private final List<String> notes = new ArrayList<>();
 
-  private ServerBenchmark(BenchContext context, Options options) {
+  private ServerBenchmark(BenchContext context, Options options, ServerLinks links) {
     this.context = context;
     this.options = options;
+    this.links = links;
     disk = context.scratch().path();
     step = Duration.ofSeconds(context.options().seconds(SECONDS));
-    workloads =
-        options.only.isEmpty()
-            ? List.of(ServerWorkload.values()).stream()
-                .filter(each -> options.nodes == 1 || each != ServerWorkload.WIDE)
-                .toList()
-            : options.only.stream().distinct().toList();
-    paced =
-        workloads.stream()
-            .filter(each -> each == ServerWorkload.BULK || each == ServerWorkload.SMALL)
-            .toList();
-    report = new ServerReport(options.nodes);
+    int usual = context.options().isQuick() ? 0 : WARM_UP_SECONDS;
+    warmUpLimit = Duration.ofSeconds(Objects.requireNonNullElse(options.warmUpSeconds, usual));
+    report = new ServerReport(options.nodes, links.isEthernet());
   }
 
   public static Report run(BenchContext context, Options options)
       throws IOException, InterruptedException {
+    check(options);
+    options.charts.prepare();
+    try (ServerLinks links = ServerLinks.open(options.nodes)) {
+      return new ServerBenchmark(context, options, links).run();
+    }
+  }
+
+  private static void check(Options options) {
     if (options.nodes < 1 || options.nodes > NODES_MAX) {
       throw new BenchException("--nodes " + options.nodes + ": must be from 1 to " + NODES_MAX);
     }
-    options.charts.prepare();
-    return new ServerBenchmark(context, options).run();
+    if (options.warmUpSeconds != null && options.warmUpSeconds < 0) {
+      throw new BenchException("--warm-up " + options.warmUpSeconds + ": must not be negative");
+    }
+    for (ServerWorkload workload : options.only) {
+      if (options.nodes == 1 && workload.needsCluster()) {
+        throw new BenchException("--only " + workload.title() + ": needs --nodes 2 or more");
+      }
+    }
   }
 
   private Report run() throws IOException, InterruptedException {
-    context.progress().step("starting Floe and Kafka");
-    try (FloeServer floe =
-            FloeServer.start(
-                context.home(),
-                context.scratch().directory("floe"),
-                context.options().nodeFlags(FloeServer.FLAGS),
-                options.nodes,
-                NO_RECYCLING);
-        KafkaServer kafka =
-            KafkaServer.start(
-                context.scratch().directory("kafka"), KafkaServer.HEAP_FLAGS, options.nodes);
+    note("network: " + links.describe());
+    List<ServerWorkload> workloads = possibleWorkloads();
+    List<ServerWorkload> plain = new ArrayList<>(workloads);
+    boolean hasEncrypted = plain.remove(ServerWorkload.ENCRYPTED);
+    if (!plain.isEmpty()) {
+      measure(plain, false);
+    }
+    if (hasEncrypted) {
+      measure(List.of(ServerWorkload.ENCRYPTED), true);
+    }
+    report.draw(options.charts, workloads, paced(workloads));
+    workloads.forEach(
+        each -> settings.put(each.title(), each.partitions + " partitions, " + each.load));
+    settings.put("floe", FloeServer.FLAGS + " " + String.join(" ", NO_RECYCLING));
+    return new Report(
+        "server",
+        context.command() + ownArguments(),
+        !context.options().isQuick(),
+        context.machine(),
+        settings,
+        report.log.series(),
+        report.ratios(workloads, paced(workloads)),
+        List.of(),
+        notes);
+  }
+
+  /// Says something at once, and again in the report's header.
+  private void note(String text) {
+    context.progress().step(text);
+    notes.add(text);
+  }
+
+  private List<ServerWorkload> possibleWorkloads() throws IOException {
+    List<ServerWorkload> asked =
+        options.only.isEmpty()
+            ? Stream.of(ServerWorkload.values())
+                .filter(
+                    each -> options.nodes == 1 ? !each.needsCluster() : each != ServerWorkload.WIDE)
+                .toList()
+            : options.only.stream().distinct().toList();
+    List<ServerWorkload> possible = new ArrayList<>();
+    for (ServerWorkload workload : asked) {
+      Optional<String> obstacle = links.obstacle(workload);
+      if (obstacle.isPresent()) {
+        note(workload.title() + ": skipped, because " + obstacle.get());
+      } else {
+        possible.add(workload);
+        workload.condition().ifPresent(text -> notes.add(workload.title() + ": bulk with " + text));
+      }
+    }
+    if (possible.isEmpty()) {
+      throw new BenchException("nothing to measure: " + String.join("; ", notes));
+    }
+    return possible;
+  }
+
+  /// The workloads that also run at a fixed rate.
+  private static List<ServerWorkload> paced(List<ServerWorkload> workloads) {
+    return workloads.stream()
+        .filter(each -> each == ServerWorkload.BULK || each == ServerWorkload.SMALL)
+        .toList();
+  }
+
+  /// Starts both systems, runs all rounds of some workloads, and stops them.
+  private void measure(List<ServerWorkload> workloads, boolean isEncrypted)
+      throws IOException, InterruptedException {
+    String suffix = isEncrypted ? "-encrypted" : "";
+    context.progress().step("starting Floe and Kafka" + (isEncrypted ? " with encryption" : ""));
+    try (FloeServer floe = startFloe(context.scratch().directory("floe" + suffix), isEncrypted);
+        KafkaServer kafka = startKafka(context.scratch().directory("kafka" + suffix), isEncrypted);
         LoadedTarget own = new LoadedTarget(new Target(ServerReport.FLOE, floe, Map.of()), disk);
         LoadedTarget unsynced = new LoadedTarget(new Target(KAFKA, kafka, Map.of()), disk);
         LoadedTarget synced =
@@ -115,43 +199,63 @@ public final class ServerBenchmark {
                 new Target(ServerReport.KAFKA_SYNCED, kafka, Map.of("flush.messages", "1")),
                 disk)) {
       settings.put("io", floe.ioName());
-      if (!context.options().isQuick()) {
-        for (LoadedTarget target : List.of(own, synced, unsynced)) {
-          warmUp(target, target.equals(synced) ? Duration.ZERO : WARM_UP_MAX);
-        }
+      if (warmUpLimit.isPositive()) {
+        String title = isEncrypted ? "warm-up with encryption" : "warm-up";
+        notes.add(title + " of Floe: " + warmUp(own, workloads, warmUpLimit));
+        // The same brokers as those without syncs, so one pass is enough.
+        var _ =
+            warmUp(
+                synced,
+                workloads.stream().filter(each -> !each.needsCluster()).toList(),
+                Duration.ZERO);
+        notes.add(title + " of Kafka: " + warmUp(unsynced, workloads, warmUpLimit));
       }
       for (int round = 0; round < context.options().rounds(); round++) {
         for (ServerWorkload workload : workloads) {
-          highestRate(workload, inTurn(List.of(own, unsynced, synced), round), round);
+          List<LoadedTarget> targets =
+              workload.needsCluster() ? List.of(own, unsynced) : List.of(own, unsynced, synced);
+          highestRate(workload, inTurn(targets, round), round);
         }
       }
       for (int round = 0; round < context.options().rounds(); round++) {
-        for (ServerWorkload workload : paced) {
+        for (ServerWorkload workload : paced(workloads)) {
           halfRate(workload, inTurn(List.of(own, unsynced), round), round);
         }
       }
     }
-    report.draw(options.charts, workloads, paced);
-    workloads.forEach(
-        each -> settings.put(each.title(), each.partitions + " partitions, " + each.load));
-    settings.put("floe", FloeServer.FLAGS + " " + String.join(" ", NO_RECYCLING));
-    return new Report(
-        "server",
-        context.command() + " --nodes " + options.nodes + onlyAsArgument(),
-        !context.options().isQuick(),
-        context.machine(),
-        settings,
-        report.log.series(),
-        report.ratios(workloads, paced),
-        List.of());
   }
 
-  private String onlyAsArgument() {
-    return options.only.isEmpty()
-        ? ""
-        : workloads.stream()
-            .map(ServerWorkload::title)
-            .collect(Collectors.joining(",", " --only ", ""));
+  private FloeServer startFloe(Path directory, boolean isEncrypted)
+      throws IOException, InterruptedException {
+    Hosts hosts = links.floeHosts();
+    NodeKeys keys = isEncrypted ? new NodeKeys(directory, hosts) : null;
+    return FloeServer.start(
+        context.home(),
+        directory,
+        context.options().nodeFlags(FloeServer.FLAGS),
+        hosts,
+        id ->
+            keys == null
+                ? NO_RECYCLING
+                : Stream.concat(NO_RECYCLING.stream(), keys.floeOptions(id).stream()).toList());
+  }
+
+  private KafkaServer startKafka(Path directory, boolean isEncrypted)
+      throws IOException, InterruptedException {
+    Hosts hosts = links.kafkaHosts();
+    NodeKeys keys = isEncrypted ? new NodeKeys(directory, hosts) : null;
+    return KafkaServer.start(directory, KafkaServer.HEAP_FLAGS, hosts, keys);
+  }
+
+  private String ownArguments() {
+    return " --nodes "
+        + options.nodes
+        + (options.warmUpSeconds == null ? "" : " --warm-up " + options.warmUpSeconds)
+        + (options.only.isEmpty()
+            ? ""
+            : options.only.stream()
+                .map(ServerWorkload::title)
+                .collect(Collectors.joining(",", " --only ", "")));
   }
 
   private static List<LoadedTarget> inTurn(List<LoadedTarget> targets, int round) {
@@ -161,7 +265,9 @@ public final class ServerBenchmark {
   }
 
   /// Goes through all workloads, at least once, until the JIT compilers take little of the CPU.
-  private void warmUp(LoadedTarget target, Duration limit)
+  ///
+  /// @return how far it got
+  private String warmUp(LoadedTarget target, List<ServerWorkload> workloads, Duration limit)
       throws IOException, InterruptedException {
     long beganNanos = System.nanoTime();
     double percent = 100;
@@ -171,7 +277,10 @@ public final class ServerBenchmark {
       for (ServerWorkload workload : workloads) {
         // Most code is compiled by the count of its calls, which small requests raise fastest.
         int steps = workload == ServerWorkload.SMALL ? 4 : 1;
+        target.prepare(workload);
+        links.impair(workload);
         var _ = target.produce(workload, 0, WARM_UP_STEP.multipliedBy(steps));
+        var _ = links.restore(workload);
         if (workload == ServerWorkload.BULK) {
           var _ = target.consume(workload);
         }
@@ -179,10 +288,8 @@ public final class ServerBenchmark {
       }
       percent = target.cpuTime().since(before).compilingPercent();
     } while (percent > SETTLED_PERCENT && System.nanoTime() - beganNanos < limit.toNanos());
-    settings.put(
-        "warm-up of " + target.name(),
-        "%d s, until JIT took %.0f %% of the CPU"
-            .formatted(Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds(), percent));
+    return "%d s, until JIT took %.0f %% of the CPU"
+        .formatted(Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds(), percent);
   }
 
   private void highestRate(ServerWorkload workload, List<LoadedTarget> order, int round)
@@ -197,7 +304,10 @@ public final class ServerBenchmark {
     OtherLoad others = OtherLoad.begin();
     for (LoadedTarget target : order) {
       context.progress().step("round %d: %s, %s".formatted(round + 1, title, target.name()));
+      target.prepare(workload);
+      links.impair(workload);
       report.add(title, target.name(), target.produce(workload, 0, step));
+      links.restore(workload).ifPresent(loss -> report.add(title, target.name(), loss));
       if (workload == ServerWorkload.BULK && !target.name().equals(ServerReport.KAFKA_SYNCED)) {
         report.add(ServerReport.READ, target.name(), target.consume(workload));
         report.add(ServerReport.READ_AGAIN, target.name(), target.consume(workload));

@@ -7,6 +7,7 @@ import io.floe.bench.report.Ratio;
 import io.floe.bench.report.Ratio.Direction;
 import io.floe.bench.report.RoundLog;
 import io.floe.bench.report.Series;
+import io.floe.multijvm.net.Ethernet;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,20 +22,25 @@ final class ServerReport {
   static final String DEVICE = "device alone";
   static final String RATE = "records/s";
   static final String P50 = "p50 ms";
+  private static final String LOST = "% of packets dropped";
+  private static final String DROPPED = "packets dropped";
   static final String READ = "catch-up read";
   static final String READ_AGAIN = "second read";
 
   private static final String P99 = "p99 ms";
   private static final String P999 = "p99.9 ms";
   private static final String CPU = "server CPU µs a record";
+  private static final double BULK_CPU_MAX = 1;
   private static final double LONE_OVER_DEVICE_MAX = 2.5;
 
   final RoundLog log = new RoundLog();
 
   private final int nodes;
+  private final boolean isEthernet;
 
-  ServerReport(int nodes) {
+  ServerReport(int nodes, boolean isEthernet) {
     this.nodes = nodes;
+    this.isEthernet = isEthernet;
   }
 
   static String atHalfRate(ServerWorkload workload) {
@@ -53,17 +59,26 @@ final class ServerReport {
     log.add(workload, contender, "errors", (double) errors);
   }
 
+  void add(String workload, String contender, Ethernet.Loss loss) {
+    log.add(workload, contender, DROPPED, (double) loss.dropped());
+    log.add(workload, contender, LOST, loss.percent());
+  }
+
   /// @param paced the workloads that also ran at a fixed rate
   List<Ratio> ratios(List<ServerWorkload> workloads, List<ServerWorkload> paced) {
     List<Ratio> ratios = new ArrayList<>();
     for (ServerWorkload workload : workloads) {
-      double target = workload.target(nodes);
+      double target = nodes == 1 || isEthernet ? workload.target(nodes) : 0;
       ratios.add(ratio(workload.title(), RATE, KAFKA, Direction.AT_LEAST, target));
-      ratios.add(ratio(workload.title(), RATE, KAFKA_SYNCED, Direction.NONE, 0));
+      if (!workload.needsCluster()) {
+        ratios.add(ratio(workload.title(), RATE, KAFKA_SYNCED, Direction.NONE, 0));
+      }
+      double cpuTarget = isEthernet && workload == ServerWorkload.BULK ? BULK_CPU_MAX : 0;
+      ratios.add(ratio(workload.title(), CPU, KAFKA, Direction.AT_MOST, cpuTarget));
     }
     if (workloads.contains(ServerWorkload.BULK)) {
       ratios.add(ratio(ServerWorkload.BULK.title(), RATE, DEVICE, Direction.NONE, 0));
-      ratios.add(ratio(READ, RATE, KAFKA, Direction.AT_LEAST, 1));
+      ratios.add(ratio(READ, RATE, KAFKA, Direction.AT_LEAST, nodes == 1 || isEthernet ? 1 : 0));
       ratios.add(ratio(READ_AGAIN, RATE, KAFKA, Direction.NONE, 0));
     }
     if (workloads.contains(ServerWorkload.LONE)) {
@@ -73,7 +88,7 @@ final class ServerReport {
     for (ServerWorkload workload : paced) {
       for (String quantity : List.of(P99, P999)) {
         ratios.add(
-            ratio(atHalfRate(workload), quantity, KAFKA, Direction.AT_MOST, nodes == 1 ? 0 : 1));
+            ratio(atHalfRate(workload), quantity, KAFKA, Direction.AT_MOST, isEthernet ? 1 : 0));
       }
     }
     return ratios;

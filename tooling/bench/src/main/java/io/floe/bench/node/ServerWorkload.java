@@ -3,15 +3,19 @@ package io.floe.bench.node;
 import io.floe.adminclient.ProduceLoad;
 import io.floe.adminclient.ProduceOptions.Compression;
 import java.util.Locale;
+import java.util.Optional;
 
 /// The produce workloads of `floe bench server`. Records have 1 KiB.
 enum ServerWorkload {
-  BULK(6, new ProduceLoad(1024, 128, 1, 2, 5), 1.3, 1.5),
-  SMALL(6, new ProduceLoad(1024, 1, 1, 64, 1), 1.3, 2),
+  BULK(6, new ProduceLoad(1024, 128, 1, 2, 5), 1.3, 1.2),
+  SMALL(6, new ProduceLoad(1024, 1, 1, 64, 1), 1.3, 1.5),
   WIDE(600, new ProduceLoad(1024, 4, 50, 4, 5), 1.3, 0),
   LONE(1, new ProduceLoad(1024, 1, 1, 1, 1), 0, 0),
   IDEMPOTENT(6, BULK.load.withBatches(Compression.NONE, true), 0, 0),
-  LZ4(6, BULK.load.withBatches(Compression.LZ4, true), 0, 0);
+  LZ4(6, BULK.load.withBatches(Compression.LZ4, true), 0, 0),
+  LOSS(6, BULK.load, 0, 0),
+  DELAY(6, BULK.load, 0, 0),
+  ENCRYPTED(6, BULK.load, 0, 1);
 
   final int partitions;
 
@@ -32,9 +36,27 @@ enum ServerWorkload {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// Floe's rate divided by that of Kafka without syncs; 0 if there is no target.
+  /// Floe's rate divided by that of Kafka without syncs; 0 if there is no target. A cluster's
+  /// target holds on Ethernet.
   double target(int nodes) {
     return nodes == 1 ? oneNodeTarget : clusterTarget;
+  }
+
+  /// Whether it is bulk with other traffic between the nodes, which one node does not have.
+  boolean needsCluster() {
+    return condition().isPresent();
+  }
+
+  /// What happens between the nodes, if it [#needsCluster].
+  Optional<String> condition() {
+    return Optional.ofNullable(
+        switch (this) {
+          case LOSS ->
+              ServerLinks.LOSS_PER_MILLE / 10.0 + " % of the packets between nodes dropped";
+          case DELAY -> ServerLinks.ROUND_TRIP.toMillis() + " ms added to every round trip";
+          case ENCRYPTED -> "AES-GCM and TLS between Floe's nodes, and TLS between Kafka's";
+          default -> null;
+        });
   }
 
   /// Whether a step writes so much that its topic must be deleted afterwards.

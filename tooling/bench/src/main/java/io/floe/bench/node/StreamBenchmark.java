@@ -82,7 +82,7 @@ public final class StreamBenchmark {
     return report();
   }
 
-  private FloeServer start(Path directory) throws InterruptedException {
+  private FloeServer start(Path directory) throws IOException, InterruptedException {
     context.progress().step("starting Floe");
     return FloeServer.start(
         context.home(), directory, context.options().nodeFlags(FloeServer.FLAGS));

@@ -14,6 +14,7 @@ import java.util.Map;
 /// @param command the arguments after `floe bench`
 /// @param isMeasurement false for a quick run, whose numbers show only that everything works
 /// @param settings what was done, for a reader who wants to do it again
+/// @param notes what a reader must know about the conditions; the table starts with them
 public record Report(
     String benchmark,
     String command,
@@ -22,7 +23,8 @@ public record Report(
     Map<String, String> settings,
     List<Series> series,
     List<Ratio> ratios,
-    List<Limit> limits) {
+    List<Limit> limits,
+    List<String> notes) {
   private static final ObjectMapper JSON =
       new ObjectMapper()
           .enable(SerializationFeature.INDENT_OUTPUT)
@@ -33,6 +35,20 @@ public record Report(
     series = List.copyOf(series);
     ratios = List.copyOf(ratios);
     limits = List.copyOf(limits);
+    notes = List.copyOf(notes);
+  }
+
+  /// Without notes.
+  public Report(
+      String benchmark,
+      String command,
+      boolean isMeasurement,
+      Machine machine,
+      Map<String, String> settings,
+      List<Series> series,
+      List<Ratio> ratios,
+      List<Limit> limits) {
+    this(benchmark, command, isMeasurement, machine, settings, series, ratios, limits, List.of());
   }
 
   public boolean areTargetsMet() {

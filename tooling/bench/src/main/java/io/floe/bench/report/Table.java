@@ -29,6 +29,7 @@ public final class Table {
                 machine.memoryBytes() >> 30,
                 machine.kernel(),
                 machine.filesystem()));
+    report.notes().forEach(note -> line(text, "  " + note));
     series(text, report.series());
     ratios(text, report.ratios());
     limits(text, report.limits());
