@@ -36,6 +36,7 @@ import io.floe.gateway.kafka.produce.ProduceRequests;
 import io.floe.gateway.kafka.produce.ProducerIdRequests;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.KafkaErrors;
+import io.floe.gateway.kafka.protocol.LeaderWaits;
 import io.floe.gateway.kafka.protocol.RequestContexts;
 import io.floe.gateway.kafka.protocol.RequestTime;
 import io.floe.gateway.kafka.transaction.PartitionProducerRequests;
@@ -139,6 +140,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
   private final ExecutorService compressors =
       Executors.newFixedThreadPool(SharedReaders.CONCURRENCY, daemons("floe-kafka-compress-"));
   private final ScheduledThreadPoolExecutor timer;
+  private final LeaderWaits leaderWaits;
   private final ProduceRequests produce;
   private final ProducerIdRequests producerIds;
   private final FetchRequests fetch;
@@ -200,12 +202,13 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     timer = new ScheduledThreadPoolExecutor(1, daemons("floe-kafka-timer-"));
     // Nearly every fetch cancels its timeout: kept until they expire they would pile up.
     timer.setRemoveOnCancelPolicy(true);
-    produce = new ProduceRequests(log, settings, validators, compressors);
+    leaderWaits = new LeaderWaits(log, settings.leaderWaitMax(), timer, System::nanoTime);
+    produce = new ProduceRequests(log, leaderWaits, settings, validators, compressors);
     producerIds = new ProducerIdRequests(log);
-    fetch = new FetchRequests(log, access, settings, responseMemory, readers, timer);
+    fetch = new FetchRequests(log, leaderWaits, access, settings, responseMemory, readers, timer);
     offsets = new OffsetRequests(log, readers);
     topics = new TopicRequests(log, admin, settings, coordinator, node.security().quotas());
-    metadata = new MetadataRequests(log, admin, settings, topics);
+    metadata = new MetadataRequests(log, leaderWaits, admin, settings, topics);
     Transactions local = node.transactions().local();
     transactions = new TransactionRequests(log, local);
     transactionAdmin = new TransactionAdminRequests(log, local, readers);
@@ -243,9 +246,10 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     };
   }
 
-  /// Answers fetches that wait for data and members that wait for a rebalance, and lets none wait
+  /// Answers the requests that wait for a leader, for data or for a rebalance, and lets none wait
   /// any more.
   public void beginShutdown() {
+    leaderWaits.close();
     fetch.beginShutdown();
     coordinator.close();
   }

@@ -34,6 +34,7 @@ public record GatewaySettings(
     long responseMemoryBytes,
     int fetchBytesMax,
     Duration fetchWaitMax,
+    Duration leaderWaitMax,
     FetchSessionSettings fetchSessions,
     int batchBytesMax,
     int topicNameLengthMax,
@@ -105,6 +106,7 @@ public record GatewaySettings(
               longBytes("response-memory", 1 << 10, 1L << 40),
               bytes("fetch-bytes-max", 1, 1 << 30),
               duration("fetch-wait-max", Duration.ZERO, Duration.ofHours(1)),
+              duration("leader-wait-max", Duration.ZERO, Duration.ofHours(1)),
               new FetchSessionSettings(
                   number("fetch-session-slots", 0, 1_000_000),
                   number("fetch-session-partitions-max", 1, 100_000_000),

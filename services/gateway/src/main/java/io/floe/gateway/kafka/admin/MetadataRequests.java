@@ -4,8 +4,12 @@ import io.floe.api.admin.Admin;
 import io.floe.api.log.MetadataView;
 import io.floe.gateway.kafka.protocol.AuthorizedOperations;
 import io.floe.gateway.kafka.protocol.Call;
+import io.floe.gateway.kafka.protocol.LeaderWaits;
 import io.floe.gateway.kafka.protocol.Topology;
+import io.floe.gateway.kafka.protocol.Vacancy;
 import io.floe.gateway.settings.GatewaySettings;
+import io.floe.model.PartitionId;
+import io.floe.model.TopicId;
 import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
@@ -36,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Metadata and DescribeCluster: who is there, and who writes what.
 ///
+/// A client whose leader has died learns of the next one only from Metadata, so that response waits
+/// while a requested partition is between leaders.
+///
 /// Thread-safety: stateless.
 public final class MetadataRequests {
   private static final byte ENDPOINT_BROKERS = 1;
@@ -50,13 +57,19 @@ public final class MetadataRequests {
   private static final short BY_ID_SINCE = 12;
 
   private final MetadataView log;
+  private final LeaderWaits leaderWaits;
   private final Admin admin;
   private final GatewaySettings settings;
   private final TopicRequests topics;
 
   public MetadataRequests(
-      MetadataView log, Admin admin, GatewaySettings settings, TopicRequests topics) {
+      MetadataView log,
+      LeaderWaits leaderWaits,
+      Admin admin,
+      GatewaySettings settings,
+      TopicRequests topics) {
     this.log = log;
+    this.leaderWaits = leaderWaits;
     this.admin = admin;
     this.settings = settings;
     this.topics = topics;
@@ -69,22 +82,53 @@ public final class MetadataRequests {
       return;
     }
     Set<String> uncreatable = new HashSet<>();
-    List<CompletableFuture<?>> creations = new ArrayList<>();
+    List<CompletableFuture<?>> awaited = new ArrayList<>();
     for (String name : toCreate(call)) {
       if (!call.rights().mayCreateTopic(name)) {
         uncreatable.add(name);
       } else if (topics.refuseLongName(call.caller(), name) == null && isUsableName(name)) {
-        creations.add(topics.createByUse(call.caller(), name));
+        awaited.add(topics.createByUse(call.caller(), name));
       }
     }
-    if (creations.isEmpty()) {
-      call.answerInTurn(() -> response(call, uncreatable));
-      return;
-    }
+    awaited.add(leaderWaits.await(vacancies(call)));
     // A failed creation shows as a topic that is still unknown, which clients ask for again.
     call.whenComplete(
-        CompletableFuture.allOf(creations.toArray(CompletableFuture[]::new)),
+        CompletableFuture.allOf(awaited.toArray(CompletableFuture[]::new)),
         (_, _) -> call.answerInTurn(() -> response(call, uncreatable)));
+  }
+
+  /// The partitions without a leader among those that the response will describe.
+  private List<Vacancy> vacancies(Call<MetadataRequest> call) {
+    MetadataState state = log.metadata();
+    List<Vacancy> vacancies = new ArrayList<>();
+    Set<TopicId> seen = new HashSet<>();
+    if (call.request().isAllTopics()) {
+      for (TopicRecord topic : state.topics()) {
+        if (call.rights().seesTopic(topic.name())) {
+          addVacancies(state, topic, vacancies);
+        }
+      }
+      return vacancies;
+    }
+    for (MetadataRequestTopic wanted : call.request().data().topics()) {
+      TopicRecord topic =
+          isById(wanted)
+              ? state.topic(Topology.topicId(wanted.topicId()))
+              : state.topic(wanted.name());
+      if (topic != null && seen.add(topic.id()) && call.rights().mayUseTopic(topic.name())) {
+        addVacancies(state, topic, vacancies);
+      }
+    }
+    return vacancies;
+  }
+
+  private void addVacancies(MetadataState state, TopicRecord topic, List<Vacancy> vacancies) {
+    for (PartitionRecord partition : topic.partitions()) {
+      if (log.leader(state, partition) == null) {
+        PartitionId id = new PartitionId(topic.id(), partition.index());
+        vacancies.add(new Vacancy(id, partition.last().epoch()));
+      }
+    }
   }
 
   private static @Nullable String problem(Call<MetadataRequest> call) {

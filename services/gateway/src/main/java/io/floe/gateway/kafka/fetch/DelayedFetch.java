@@ -4,6 +4,8 @@ import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.gateway.kafka.fetch.FetchTargets.Target;
 import io.floe.gateway.kafka.protocol.Call;
+import io.floe.gateway.kafka.protocol.LeaderWaits;
+import io.floe.gateway.kafka.protocol.Vacancy;
 import io.floe.gateway.kafka.session.FetchPart;
 import io.floe.model.transaction.Isolation;
 import java.util.ArrayList;
@@ -20,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A fetch that waits, without a thread, until `min_bytes` are readable, a partition has an error,
 /// or `max_wait_ms` has passed. With `read_committed`, only bytes below the last stable offset
-/// count.
+/// count. A partition that is between leaders is no error for as long as [LeaderWaits] waits for
+/// it.
 ///
 /// Thread-safety: any thread.
 final class DelayedFetch {
@@ -34,6 +37,7 @@ final class DelayedFetch {
   private final int bytesMax;
   private final int bytesMin;
   private final FetchTargets targets;
+  private final LeaderWaits leaderWaits;
   private final Executor executor;
   private final Set<DelayedFetch> registry;
   private final Runnable onReady;
@@ -41,6 +45,7 @@ final class DelayedFetch {
 
   private final List<PartitionLog.Wait> waits = new ArrayList<>();
   private @Nullable Future<?> timeout;
+  private @Nullable CompletableFuture<Void> leaderWait;
   private long lastReadable = -1;
   private int idleWakes;
   private volatile boolean isExpired;
@@ -55,6 +60,7 @@ final class DelayedFetch {
       List<FetchPart> parts,
       int bytesMax,
       FetchTargets targets,
+      LeaderWaits leaderWaits,
       Executor executor,
       Set<DelayedFetch> registry,
       Runnable onReady) {
@@ -64,6 +70,7 @@ final class DelayedFetch {
     this.bytesMax = bytesMax;
     this.bytesMin = Math.min(call.request().data().minBytes(), bytesMax);
     this.targets = targets;
+    this.leaderWaits = leaderWaits;
     this.executor = executor;
     this.registry = registry;
     this.onReady = onReady;
@@ -118,6 +125,9 @@ final class DelayedFetch {
     if (timeout != null) {
       timeout.cancel(false);
     }
+    if (leaderWait != null) {
+      leaderWait.cancel(false);
+    }
     registry.remove(this);
   }
 
@@ -155,6 +165,7 @@ final class DelayedFetch {
   private long readableOrWait() {
     long readable = 0;
     List<Runnable> waitFors = new ArrayList<>(parts.size());
+    List<Vacancy> vacancies = new ArrayList<>();
     for (FetchPart part : parts) {
       long offset = part.offset();
       PartitionLog log;
@@ -173,7 +184,15 @@ final class DelayedFetch {
             return Long.MAX_VALUE;
           }
         }
-        case Target.Redirect _, Target.Refused _ -> {
+        case Target.Refused refused -> {
+          Vacancy vacancy = refused.hint() == null ? null : refused.hint().vacancy();
+          if (vacancy == null || !leaderWaits.isWorthWaiting(vacancy)) {
+            return Long.MAX_VALUE;
+          }
+          vacancies.add(vacancy);
+          continue;
+        }
+        case Target.Redirect _ -> {
           return Long.MAX_VALUE;
         }
       }
@@ -197,7 +216,7 @@ final class DelayedFetch {
       long beyond = seen;
       waitFors.add(() -> waits.add(ReadLimits.awaitBeyond(log, isolation, beyond, this::wake)));
     }
-    if (parts.isEmpty()) {
+    if (parts.isEmpty() || (!vacancies.isEmpty() && !isAwaitingLeaders(vacancies))) {
       return Long.MAX_VALUE;
     }
     idleWakes = readable == lastReadable && !isAclChanged ? idleWakes + 1 : 0;
@@ -207,6 +226,15 @@ final class DelayedFetch {
       waitFors.forEach(Runnable::run);
     }
     return readable;
+  }
+
+  /// A fetch waits for leaders only once.
+  private boolean isAwaitingLeaders(List<Vacancy> vacancies) {
+    if (leaderWait == null) {
+      leaderWait = leaderWaits.await(vacancies);
+      var _ = leaderWait.thenRun(this::wake);
+    }
+    return !leaderWait.isDone();
   }
 
   /// Whether a read below the end returns something although the index shows no bytes, as within

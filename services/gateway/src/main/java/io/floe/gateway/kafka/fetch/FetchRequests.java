@@ -3,6 +3,7 @@ package io.floe.gateway.kafka.fetch;
 import io.floe.api.log.Log;
 import io.floe.api.security.Access;
 import io.floe.gateway.kafka.protocol.Call;
+import io.floe.gateway.kafka.protocol.LeaderWaits;
 import io.floe.gateway.kafka.protocol.Partitions;
 import io.floe.gateway.kafka.session.FetchPart;
 import io.floe.gateway.kafka.session.FetchSessions;
@@ -39,6 +40,7 @@ public final class FetchRequests {
   private static final long SESSIONS_LOG_MINUTES = 5;
 
   private final FetchTargets targets;
+  private final LeaderWaits leaderWaits;
   private final GatewaySettings settings;
   private final ResponseMemory memory;
   private final Executor readers;
@@ -51,12 +53,14 @@ public final class FetchRequests {
 
   public FetchRequests(
       Log log,
+      LeaderWaits leaderWaits,
       Access access,
       GatewaySettings settings,
       ResponseMemory memory,
       Executor readers,
       ScheduledExecutorService timer) {
     this.targets = new FetchTargets(log, new Partitions(log));
+    this.leaderWaits = leaderWaits;
     this.settings = settings;
     this.memory = memory;
     this.readers = readers;
@@ -139,7 +143,7 @@ public final class FetchRequests {
       long deadlineNanos,
       Runnable onReady) {
     DelayedFetch fetch =
-        new DelayedFetch(call, parts, bytesMax, targets, readers, delayed, onReady);
+        new DelayedFetch(call, parts, bytesMax, targets, leaderWaits, readers, delayed, onReady);
     long waitMillis = Math.ceilDiv(deadlineNanos - System.nanoTime(), 1_000_000);
     fetch.start(timer, isShuttingDown ? 0 : waitMillis);
     if (isShuttingDown) {

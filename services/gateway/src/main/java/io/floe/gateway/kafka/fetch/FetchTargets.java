@@ -87,7 +87,8 @@ final class FetchTargets {
       case Lookup.Served(PartitionLog served, var _, PartitionRecord partition) -> {
         Errors error = Partitions.checkEpoch(part.clientEpoch(), served.epoch());
         if (error != Errors.NONE) {
-          yield new Target.Refused(error, null);
+          boolean isFenced = error == Errors.FENCED_LEADER_EPOCH;
+          yield new Target.Refused(error, isFenced ? partitions.fencedEpoch(served) : null);
         }
         NodeId nearer =
             version < FOLLOWER_SINCE || rack.isEmpty() || isUnstable(call, served, part)

@@ -2,6 +2,7 @@ package io.floe.gateway.kafka.produce;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
@@ -18,7 +19,9 @@ public final class ConnectionQueues {
   /// How long a connection keeps a thread before it queues again behind the others.
   private static final long TURN_NANOS = 1_000_000;
 
-  private record Task(Executor executor, Runnable work) {}
+  private static final CompletableFuture<?> READY = CompletableFuture.completedFuture(null);
+
+  private record Task(CompletableFuture<?> ready, Executor executor, Runnable work) {}
 
   /// A task stays at the head of its queue while it runs, and an empty queue is removed. A queue is
   /// changed only inside the map's atomic operations.
@@ -31,7 +34,14 @@ public final class ConnectionQueues {
 
   /// Adds a task, which must not throw, to run on a thread of `executor`.
   public void add(long connection, Executor executor, Runnable work) {
-    Task task = new Task(executor, work);
+    addAfter(connection, READY, executor, work);
+  }
+
+  /// Adds a task that also waits, without a thread, until `ready` completes. The connection's later
+  /// tasks wait with it.
+  public void addAfter(
+      long connection, CompletableFuture<?> ready, Executor executor, Runnable work) {
+    Task task = new Task(ready, executor, work);
     boolean[] isFirst = {false};
     queues.compute(
         connection,
@@ -41,8 +51,14 @@ public final class ConnectionQueues {
           queue.add(task);
           return queue;
         });
-    if (isFirst[0] && !trySchedule(connection, task)) {
-      runFrom(connection, task);
+    if (isFirst[0]) {
+      start(connection, task);
+    }
+  }
+
+  private void start(long connection, Task head) {
+    if (!trySchedule(connection, head)) {
+      runFrom(connection, head);
     }
   }
 
@@ -59,13 +75,19 @@ public final class ConnectionQueues {
             return queue.isEmpty() ? null : queue;
           });
     } while (next[0] != null
-        && ((next[0].executor().equals(head.executor()) && System.nanoTime() - turnEndNanos < 0)
+        && ((next[0].ready().isDone()
+                && next[0].executor().equals(head.executor())
+                && System.nanoTime() - turnEndNanos < 0)
             || !trySchedule(connection, next[0])));
   }
 
   /// Returns false when the executor has shut down. The caller then runs the remaining tasks,
   /// because they hold request memory.
   private boolean trySchedule(long connection, Task head) {
+    if (!head.ready().isDone()) {
+      var _ = head.ready().whenComplete((_, _) -> start(connection, head));
+      return true;
+    }
     try {
       head.executor().execute(() -> runFrom(connection, head));
       return true;

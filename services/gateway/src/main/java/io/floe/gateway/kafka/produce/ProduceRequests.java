@@ -7,9 +7,11 @@ import io.floe.api.log.Log;
 import io.floe.api.transaction.TransactionalWrite;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.KafkaErrors;
+import io.floe.gateway.kafka.protocol.LeaderWaits;
 import io.floe.gateway.kafka.protocol.Partitions;
 import io.floe.gateway.kafka.protocol.Partitions.Lookup;
 import io.floe.gateway.kafka.protocol.TransactionErrors;
+import io.floe.gateway.kafka.protocol.Vacancy;
 import io.floe.gateway.network.Answer;
 import io.floe.gateway.network.Exchange;
 import io.floe.gateway.settings.GatewaySettings;
@@ -24,13 +26,16 @@ import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.TopicRecord;
 import io.floe.model.security.QuotaKind;
 import io.floe.model.transaction.TransactionError;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -63,6 +68,8 @@ import org.slf4j.LoggerFactory;
 /// and appended on the network thread. A request with a compressed batch goes to the validation
 /// threads, and so does every request that follows it before the connection's queue is empty.
 /// Batches that change their codec pass through the same queue, but run on the compression threads.
+/// A batch for a partition that is between leaders waits in that queue too, and is then appended or
+/// refused with the new leader's address.
 ///
 /// `acks=1` waits for the quorum as well: a safe superset.
 ///
@@ -83,6 +90,7 @@ public final class ProduceRequests {
   private static final long HAND_OVER_MILLIS = 500;
 
   private final Log log;
+  private final LeaderWaits leaderWaits;
   private final Partitions partitions;
   private final Admission admission;
   private final ConnectionQueues queues = new ConnectionQueues();
@@ -92,10 +100,15 @@ public final class ProduceRequests {
   /// @param validators threads that decompress
   /// @param compressors threads that recompress, which can take seconds for one batch
   public ProduceRequests(
-      Log log, GatewaySettings settings, Executor validators, Executor compressors) {
+      Log log,
+      LeaderWaits leaderWaits,
+      GatewaySettings settings,
+      Executor validators,
+      Executor compressors) {
     this.validators = validators;
     this.compressors = compressors;
     this.log = log;
+    this.leaderWaits = leaderWaits;
     this.partitions = new Partitions(log);
     this.admission = new Admission(settings.batchBytesMax());
   }
@@ -123,7 +136,7 @@ public final class ProduceRequests {
         pending.fail(i, refusal, refusal.message());
         continue;
       }
-      if (pending.needsRecompression(i, lookup)) {
+      if (pending.needsRecompression(i, lookup) || awaitedVacancy(lookup) != null) {
         appendOnOtherThreads(pending, i);
         return;
       }
@@ -138,11 +151,26 @@ public final class ProduceRequests {
     Exchange exchange = pending.call.exchange();
     exchange.hold();
     Executor threads = validators;
+    Map<Integer, Vacancy> held = new LinkedHashMap<>();
     for (int i = first; i < pending.size(); i++) {
-      int index = i;
-      threads = pending.needsRecompression(i, pending.find(i)) ? compressors : validators;
-      // The partition may have another writer by the time the task runs.
-      enqueue(pending.call, threads, () -> append(pending, index, pending.find(index)));
+      Lookup lookup = pending.find(i);
+      Vacancy vacancy = awaitedVacancy(lookup);
+      if (vacancy == null) {
+        threads = pending.needsRecompression(i, lookup) ? compressors : validators;
+        enqueueAppend(pending, i, threads);
+      } else {
+        held.put(i, vacancy);
+      }
+    }
+    if (!held.isEmpty()) {
+      CompletableFuture<Void> leaders = pending.awaitLeaders(List.copyOf(held.values()));
+      queues.addAfter(exchange.connectionNumber(), leaders, validators, () -> {});
+      held.forEach(
+          (i, vacancy) -> {
+            TopicRecord topic = log.metadata().topic(vacancy.partition().topic());
+            boolean isRecompressed = topic != null && pending.needsRecompression(i, topic);
+            enqueueAppend(pending, i, isRecompressed ? compressors : validators);
+          });
     }
     enqueue(
         pending.call,
@@ -154,6 +182,19 @@ public final class ProduceRequests {
             exchange.letGo();
           }
         });
+  }
+
+  private @Nullable Vacancy awaitedVacancy(Lookup lookup) {
+    return lookup instanceof Lookup.NotServed not
+            && not.vacancy() != null
+            && leaderWaits.isWorthWaiting(not.vacancy())
+        ? not.vacancy()
+        : null;
+  }
+
+  private void enqueueAppend(Pending pending, int i, Executor threads) {
+    // The partition may have another writer by the time the task runs.
+    enqueue(pending.call, threads, () -> append(pending, i, pending.find(i)));
   }
 
   /// A failure closes the connection: the outcome is unknown, and the client must not wait for it.
@@ -190,13 +231,14 @@ public final class ProduceRequests {
         if (admitted != null) {
           Exchange exchange = pending.call.exchange();
           BatchKind kind = admitted.info().kind();
+          int epoch = served.log().epoch();
           exchange.hold();
           admitted.appendTo(
               served.log(),
               pending.write,
               exchange.connectionNumber(),
               exchange::letGo,
-              result -> pending.finish(i, new Outcome.Answered(id, kind, result)));
+              result -> pending.finish(i, new Outcome.Answered(id, epoch, kind, result)));
         }
       }
     }
@@ -292,8 +334,14 @@ public final class ProduceRequests {
   /// What became of one part.
   private sealed interface Outcome {
 
-    record Answered(PartitionId partition, BatchKind kind, AppendResult result)
-        implements Outcome {}
+    /// @param epoch the partition's leader epoch when the append began
+    record Answered(PartitionId partition, int epoch, BatchKind kind, AppendResult result)
+        implements Outcome {
+      boolean isNotWriter() {
+        return result instanceof AppendResult.Refused refused
+            && refused.reason() == AppendResult.Reason.NOT_WRITER;
+      }
+    }
 
     record Failed(
         Errors error,
@@ -357,8 +405,11 @@ public final class ProduceRequests {
     }
 
     boolean needsRecompression(int i, Lookup lookup) {
-      return lookup instanceof Lookup.Served served
-          && Admission.needsRecompression(served.topic(), bytes(items.get(i).records()));
+      return lookup instanceof Lookup.Served served && needsRecompression(i, served.topic());
+    }
+
+    boolean needsRecompression(int i, TopicRecord topic) {
+      return Admission.needsRecompression(topic, bytes(items.get(i).records()));
     }
 
     boolean isFirstOf(PartitionId id) {
@@ -403,6 +454,28 @@ public final class ProduceRequests {
         call.exchange().answer(silenceOrHangup());
         return;
       }
+      List<Vacancy> vacancies = new ArrayList<>(0);
+      for (int i = 0; i < size(); i++) {
+        if (outcomes.get(i) instanceof Outcome.Answered answered && answered.isNotWriter()) {
+          vacancies.add(new Vacancy(answered.partition(), answered.epoch()));
+        }
+      }
+      if (vacancies.isEmpty()) {
+        answerWhenLeadersKnow();
+      } else {
+        // A writer refuses appends before the metadata names its successor.
+        call.whenComplete(awaitLeaders(vacancies), (_, _) -> answerWhenLeadersKnow());
+      }
+    }
+
+    /// Waits no longer than the request's own timeout.
+    CompletableFuture<Void> awaitLeaders(List<Vacancy> vacancies) {
+      return leaderWaits
+          .await(vacancies)
+          .orTimeout(Math.max(0, call.request().timeout()), TimeUnit.MILLISECONDS);
+    }
+
+    private void answerWhenLeadersKnow() {
       Set<NodeId> leaders = leadersElsewhere();
       if (leaders.isEmpty()) {
         call.answerInTurn(this::response);
@@ -426,9 +499,8 @@ public final class ProduceRequests {
         Lookup.NotServed hint =
             switch (outcomes.get(i)) {
               case Outcome.Failed failed -> failed.hint();
-              case Outcome.Answered(PartitionId partition, var _, AppendResult.Refused refused)
-                  when refused.reason() == AppendResult.Reason.NOT_WRITER ->
-                  partitions.notLeader(state, state.partition(partition));
+              case Outcome.Answered answered when answered.isNotWriter() ->
+                  partitions.notLeader(state, answered.partition());
               case null, default -> null;
             };
         if (hint != null && hint.leader() != null) {
@@ -518,9 +590,7 @@ public final class ProduceRequests {
           }
           response.setErrorCode(error.code()).setErrorMessage(refused.message());
           if (error == Errors.NOT_LEADER_OR_FOLLOWER) {
-            var state = log.metadata();
-            hint(
-                response, data, partitions.notLeader(state, state.partition(answered.partition())));
+            hint(response, data, partitions.notLeader(log.metadata(), answered.partition()));
           }
         }
       }

@@ -40,14 +40,19 @@ public final class Partitions {
 
     /// It is not.
     ///
-    /// @param leader who serves it, when another node does and this one knows
+    /// @param leader who serves it, if this node knows
     /// @param leaderEpoch epoch of that leader
     /// @param isLeaderNew whether another node wrote the segment before
+    /// @param vacancy set if the partition exists and no leader can be named
     record NotServed(
-        Errors error, @Nullable NodeRecord leader, int leaderEpoch, boolean isLeaderNew)
+        Errors error,
+        @Nullable NodeRecord leader,
+        int leaderEpoch,
+        boolean isLeaderNew,
+        @Nullable Vacancy vacancy)
         implements Lookup {
       NotServed(Errors error) {
-        this(error, null, -1, false);
+        this(error, null, -1, false, null);
       }
     }
   }
@@ -79,22 +84,32 @@ public final class Partitions {
     if (partition == null) {
       return new Lookup.NotServed(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     }
-    PartitionLog served = log.partition(caller, new PartitionId(topic.id(), index));
+    PartitionId id = new PartitionId(topic.id(), index);
+    PartitionLog served = log.partition(caller, id);
     if (served == null) {
-      return notLeader(state, partition);
+      return notLeader(state, id);
     }
     return new Lookup.Served(served, topic, partition);
   }
 
   /// Where to go instead; nowhere yet while no node writes the partition.
-  public Lookup.NotServed notLeader(MetadataState state, @Nullable PartitionRecord partition) {
-    NodeRecord leader = partition == null ? null : Topology.leader(log, state, partition);
-    boolean isElsewhere = leader != null && !leader.id().equals(log.nodeId());
-    return new Lookup.NotServed(
-        Errors.NOT_LEADER_OR_FOLLOWER,
-        isElsewhere ? leader : null,
-        isElsewhere && partition != null ? partition.last().epoch() : -1,
-        isElsewhere && partition != null && isLeaderNew(partition));
+  public Lookup.NotServed notLeader(MetadataState state, PartitionId id) {
+    Errors error = Errors.NOT_LEADER_OR_FOLLOWER;
+    PartitionRecord partition = state.partition(id);
+    if (partition == null) {
+      return new Lookup.NotServed(error);
+    }
+    NodeRecord leader = Topology.leader(log, state, partition);
+    int epoch = partition.last().epoch();
+    return leader == null || leader.id().equals(log.nodeId())
+        ? new Lookup.NotServed(error, null, -1, false, new Vacancy(id, epoch))
+        : new Lookup.NotServed(error, leader, epoch, isLeaderNew(partition), null);
+  }
+
+  /// Names this node and its epoch to a client that knows only an older epoch (KIP-951).
+  public Lookup.NotServed fencedEpoch(PartitionLog served) {
+    NodeRecord self = log.metadata().node(log.nodeId());
+    return new Lookup.NotServed(Errors.FENCED_LEADER_EPOCH, self, served.epoch(), true, null);
   }
 
   private static boolean isLeaderNew(PartitionRecord partition) {

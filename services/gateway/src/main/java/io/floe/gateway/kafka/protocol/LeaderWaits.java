@@ -1,0 +1,193 @@
+package io.floe.gateway.kafka.protocol;
+
+import io.floe.api.log.MetadataView;
+import io.floe.model.PartitionId;
+import io.floe.model.ScheduledTasks;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.SegmentRecord;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+
+/// Lets requests wait briefly for partitions that are between leaders. A client that is told "no
+/// leader" backs off exponentially, and would notice the new leader up to a second late.
+///
+/// A waiting request delays the later responses of its connection. Requests therefore wait only if
+/// enough replicas are live for a failover, and only early in a partition's outage.
+///
+/// Thread-safety: any thread. Source: ADR 54.
+public final class LeaderWaits implements AutoCloseable {
+  /// No request waits in an outage that has lasted this many times the longest wait.
+  private static final int WAITS_PER_OUTAGE = 3;
+
+  /// Deadlines pass and liveness changes without a change of the metadata.
+  private static final long CHECK_INTERVAL_MILLIS = 50;
+
+  private final MetadataView log;
+  private final long waitNanos;
+  private final ScheduledExecutorService timer;
+  private final LongSupplier clockNanos;
+  private final Set<Wait> waits = ConcurrentHashMap.newKeySet();
+  private final Map<PartitionId, Outage> outages = new ConcurrentHashMap<>();
+  private final AtomicBoolean isCheckDue = new AtomicBoolean();
+  private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
+  private volatile boolean isClosed;
+
+  private static final class Wait {
+    final CompletableFuture<Void> done = new CompletableFuture<>();
+    final long deadlineNanos;
+
+    /// Only the timer's thread changes it.
+    final List<Vacancy> left;
+
+    Wait(List<Vacancy> left, long deadlineNanos) {
+      this.left = left;
+      this.deadlineNanos = deadlineNanos;
+    }
+  }
+
+  /// @param sinceNanos when a request first found the partition without a leader
+  private record Outage(int epoch, long sinceNanos) {}
+
+  /// @param waitMax the longest wait of a request; zero turns waiting off
+  /// @param timer has one thread, which completes the waits
+  public LeaderWaits(
+      MetadataView log, Duration waitMax, ScheduledExecutorService timer, LongSupplier clockNanos) {
+    this.log = log;
+    this.waitNanos = waitMax.toNanos();
+    this.timer = timer;
+    this.clockNanos = clockNanos;
+    log.onMetadataChange(this::metadataChanged);
+    var _ =
+        timer.scheduleWithFixedDelay(
+            ScheduledTasks.reportingFailures(this::forgetEndedOutages), 1, 1, TimeUnit.SECONDS);
+  }
+
+  /// Whether the partition is likely to have a leader soon, and has none yet.
+  public boolean isWorthWaiting(Vacancy vacancy) {
+    MetadataState state = log.metadata();
+    PartitionRecord partition = state.partition(vacancy.partition());
+    if (isClosed
+        || partition == null
+        || !isVacant(state, partition, vacancy.epoch())
+        || !canFailOver(state, partition)) {
+      return false;
+    }
+    long nowNanos = clockNanos.getAsLong();
+    int epoch = partition.last().epoch();
+    Outage outage =
+        outages.compute(
+            vacancy.partition(),
+            (_, known) ->
+                known != null && known.epoch() == epoch ? known : new Outage(epoch, nowNanos));
+    return nowNanos - outage.sinceNanos() < WAITS_PER_OUTAGE * waitNanos;
+  }
+
+  /// A writer ends before the metadata shows it, so this node's own leadership in that epoch does
+  /// not count.
+  private boolean isVacant(MetadataState state, PartitionRecord partition, int epoch) {
+    NodeRecord leader = log.leader(state, partition);
+    return leader == null
+        || (leader.id().equals(log.nodeId()) && partition.last().epoch() == epoch);
+  }
+
+  private boolean canFailOver(MetadataState state, PartitionRecord partition) {
+    SegmentRecord last = partition.last();
+    return last.replicas().size() > 1
+        && Topology.liveReplicas(log, state, partition).size() >= last.recoveryQuorum()
+        && state.nodes().stream().filter(node -> log.isLive(node.id())).count() >= last.ackQuorum();
+  }
+
+  /// Completes when none of the vacancies [is worth waiting for][#isWorthWaiting], or after the
+  /// longest wait. It never fails. Cancelling it ends the wait.
+  public CompletableFuture<Void> await(List<Vacancy> vacancies) {
+    List<Vacancy> left = new ArrayList<>(vacancies);
+    // Each is checked, so that its outage counts from now.
+    left.removeIf(vacancy -> !isWorthWaiting(vacancy));
+    if (left.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    Wait wait = new Wait(left, clockNanos.getAsLong() + waitNanos);
+    waits.add(wait);
+    // The metadata may have changed since the check above.
+    checkSoon();
+    if (isClosed) {
+      wait.done.complete(null);
+    }
+    return wait.done;
+  }
+
+  private void metadataChanged() {
+    if (!waits.isEmpty()) {
+      checkSoon();
+    }
+  }
+
+  private void checkSoon() {
+    schedule(isCheckDue, 0);
+  }
+
+  private void schedule(AtomicBoolean isPending, long delayMillis) {
+    if (!isPending.compareAndSet(false, true)) {
+      return;
+    }
+    Runnable check =
+        () -> {
+          isPending.set(false);
+          check();
+        };
+    try {
+      var _ =
+          timer.schedule(
+              ScheduledTasks.reportingFailures(check), delayMillis, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException stopped) {
+      close();
+    }
+  }
+
+  private void check() {
+    long nowNanos = clockNanos.getAsLong();
+    for (Wait wait : waits) {
+      while (!wait.left.isEmpty() && !isWorthWaiting(wait.left.getLast())) {
+        wait.left.removeLast();
+      }
+      if (wait.left.isEmpty() || nowNanos - wait.deadlineNanos >= 0) {
+        wait.done.complete(null);
+      }
+    }
+    waits.removeIf(wait -> wait.done.isDone());
+    if (!waits.isEmpty()) {
+      schedule(isCheckScheduled, CHECK_INTERVAL_MILLIS);
+    }
+  }
+
+  /// A leader that was suspected by mistake may later fail in the same epoch.
+  private void forgetEndedOutages() {
+    MetadataState state = log.metadata();
+    outages
+        .entrySet()
+        .removeIf(
+            entry -> {
+              PartitionRecord partition = state.partition(entry.getKey());
+              return partition == null || !isVacant(state, partition, entry.getValue().epoch());
+            });
+  }
+
+  /// Ends all waits, and lets no request wait any more.
+  @Override
+  public void close() {
+    isClosed = true;
+    waits.forEach(wait -> wait.done.complete(null));
+  }
+}
