@@ -33,13 +33,17 @@ record DriverSpace(Path sharedMemory, Path fallback, ToLongFunction<Path> usable
         DriverSpace::usableBytesOnDisk);
   }
 
-  /// Three terms for each peer, lane and direction, assuming that peers have the same term lengths.
   static long bytesNeeded(TransportSettings settings, int peers) {
-    long terms = 0;
-    for (int lane = 0; lane < Lane.COUNT; lane++) {
-      terms += Lane.termBytes(settings, lane);
-    }
-    return BASE_BYTES + peers * 2L * 3L * terms;
+    return BASE_BYTES + TermSizes.bytesNeeded(settings, peers);
+  }
+
+  /// The term lengths for which a driver's directory has room.
+  TermSizes termSizes(TransportSettings settings, int peers, DriverHome home) {
+    return TermSizes.of(settings, peers, capacityBytes(home) - BASE_BYTES);
+  }
+
+  private long capacityBytes(DriverHome home) {
+    return usableBytes.applyAsLong(home.parent()) + usedBytes(home.path().toFile());
   }
 
   /// The directory in which to make a [DriverHome].
@@ -66,7 +70,7 @@ record DriverSpace(Path sharedMemory, Path fallback, ToLongFunction<Path> usable
   Path grow(TransportSettings settings, int peers, DriverHome home) throws TransportException {
     long needed = bytesNeeded(settings, peers);
     Path parent = home.parent();
-    long usable = usableBytes.applyAsLong(parent) + usedBytes(home.path().toFile());
+    long usable = capacityBytes(home);
     if (usable >= needed) {
       return parent;
     }

@@ -45,6 +45,9 @@ final class FrameHeader {
   static final int ALIVE = 7;
   static final int LEAVE = 8;
 
+  /// A lane's first frame on another publication. Only for a peer whose [Alive] allows it.
+  static final int MOVED = 9;
+
   static final int NONCE_POSITION = 40;
 
   private static final int MAGIC = 0xF1;

@@ -195,6 +195,9 @@ final class Inbound implements ControlledFragmentHandler {
       // The peer repeats it until it has our confirmation.
       return true;
     }
+    if (kind == FrameHeader.MOVED) {
+      return beginMove(found, bound);
+    }
     if (kind == FrameHeader.OPEN ? bound != null : bound != this) {
       // Repeated by somebody over a publication of his own.
       receiver.onFrameRefused();
@@ -213,6 +216,20 @@ final class Inbound implements ControlledFragmentHandler {
         return beginMessage(found, kind);
       }
       default -> spoil("a frame is of the unknown kind " + kind);
+    }
+    return true;
+  }
+
+  /// The lane continues in this image, once the frames before this one have come from the other.
+  private boolean beginMove(Session of, @Nullable Inbound bound) {
+    long ahead = header.sequence() - of.expected(lane);
+    if (bound == null || ahead < 0 || header.payloadBytes() != 0) {
+      receiver.onFrameRefused();
+    } else if (ahead == 0) {
+      session = of;
+      frame = Frame.TAKEN;
+    } else {
+      return false;
     }
     return true;
   }
@@ -348,7 +365,7 @@ final class Inbound implements ControlledFragmentHandler {
 
   private void deliver(Session of, Peer peer) {
     switch (header.kind()) {
-      case FrameHeader.OPEN -> peer.onOpen(of, lane, this);
+      case FrameHeader.OPEN, FrameHeader.MOVED -> peer.onOpen(of, lane, this);
       case FrameHeader.ALIVE -> peer.onAlive(of, scratch, header.payloadBytes());
       case FrameHeader.LEAVE -> peer.onLeave(of);
       default -> {

@@ -25,6 +25,10 @@ final class Lane {
     return STREAM_ID_BASE + lane;
   }
 
+  static int of(int streamId) {
+    return streamId - STREAM_ID_BASE;
+  }
+
   static String name(int lane) {
     return lane == CONTROL ? "CONTROL" : kind(lane).toString();
   }

@@ -8,17 +8,13 @@ import io.aeron.Image;
 import io.aeron.UnavailableImageHandler;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
-import io.aeron.driver.media.ReceiveChannelEndpoint;
-import io.aeron.driver.media.SendChannelEndpoint;
-import io.aeron.driver.media.UdpChannelTransport;
 import io.aeron.driver.status.SenderPos;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.exceptions.RegistrationException;
 import io.aeron.exceptions.StorageSpaceException;
 import java.io.IOException;
-import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
-import java.nio.channels.ClosedChannelException;
 import java.nio.channels.DatagramChannel;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,6 +42,10 @@ final class MediaPlane implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MediaPlane.class);
 
   private static final int SOCKET_BUFFER_BYTES_MIN = 2 << 20;
+
+  /// All peers and lanes share the listening socket, so its buffer should hold several windows.
+  private static final int WINDOWS_PER_SOCKET_BUFFER = 4;
+
   private static final int COUNTERS_BYTES = 1 << 20;
 
   /// How long what is unread of a closed publication is kept for its receiver.
@@ -64,6 +64,7 @@ final class MediaPlane implements AutoCloseable {
   private final AgentInvoker client;
   private final AtomicReference<@Nullable Thread> driverThread;
   private final WakeableIdle driverIdle;
+  private final UdpEndpoints endpoints;
   private final TransportSettings settings;
 
   private MediaPlane(
@@ -71,7 +72,9 @@ final class MediaPlane implements AutoCloseable {
       Aeron aeron,
       AtomicReference<@Nullable Thread> driverThread,
       WakeableIdle driverIdle,
+      UdpEndpoints endpoints,
       TransportSettings settings) {
+    this.endpoints = endpoints;
     this.driver = driver;
     this.aeron = aeron;
     this.client = aeron.conductorAgentInvoker();
@@ -84,6 +87,7 @@ final class MediaPlane implements AutoCloseable {
   ///
   /// @param bind a port of 0 is not allowed here
   /// @param onDriverWork runs on the driver's thread after each round that did something
+  /// @param onData runs on the driver's thread when an image has received data
   /// @param onUnmap runs on the transport's thread when the client is about to unmap its buffers
   /// @throws RegistrationException when the address cannot be bound
   static MediaPlane launch(
@@ -93,16 +97,20 @@ final class MediaPlane implements AutoCloseable {
       ImageHandler onImage,
       UnavailableImageHandler onImageGone,
       Runnable onDriverWork,
+      Runnable onData,
+      UdpCounters counters,
       Runnable onUnmap,
       Consumer<Throwable> onError) {
     AtomicReference<@Nullable Thread> driverThread = new AtomicReference<>();
     WakeableIdle driverIdle = new WakeableIdle(settings, onDriverWork);
+    UdpEndpoints endpoints = new UdpEndpoints(settings, driverIdle, counters, onData);
     MediaDriver driver = null;
     Aeron aeron = null;
     boolean isLaunched = false;
     try {
       driver =
-          MediaDriver.launch(driverContext(settings, directory, driverThread, driverIdle, onError));
+          MediaDriver.launch(
+              endpoints.install(driverContext(settings, directory, driverThread, onError)));
       aeron = Aeron.connect(clientContext(directory, onError));
       aeron.conductorAgentInvoker().start();
       aeron.addCloseHandler(onUnmap);
@@ -113,7 +121,7 @@ final class MediaPlane implements AutoCloseable {
             "aeron:udp?endpoint=" + bind, Lane.streamId(lane), available, onImageGone);
       }
       isLaunched = true;
-      return new MediaPlane(driver, aeron, driverThread, driverIdle, settings);
+      return new MediaPlane(driver, aeron, driverThread, driverIdle, endpoints, settings);
     } finally {
       if (!isLaunched) {
         CloseHelper.quietCloseAll(aeron, driver, driverIdle);
@@ -130,10 +138,12 @@ final class MediaPlane implements AutoCloseable {
       TransportSettings settings,
       Path directory,
       AtomicReference<@Nullable Thread> driverThread,
-      WakeableIdle idle,
       Consumer<Throwable> onError) {
     int socketBufferBytes =
-        socketBufferBytes(Math.max(SOCKET_BUFFER_BYTES_MIN, settings.receiveWindowBytes()));
+        socketBufferBytes(
+            Math.max(
+                SOCKET_BUFFER_BYTES_MIN,
+                WINDOWS_PER_SOCKET_BUFFER * settings.receiveWindowBytes()));
     long timeoutNanos = settings.peerTimeout().toNanos();
     long pauseNanos = settings.pauseMax().toNanos();
     return new MediaDriver.Context()
@@ -142,25 +152,6 @@ final class MediaPlane implements AutoCloseable {
         .dirDeleteOnShutdown(true)
         .warnIfDirectoryExists(false)
         .threadingMode(ThreadingMode.SHARED)
-        .sharedIdleStrategy(idle)
-        .receiveChannelEndpointSupplier(
-            (channel, dispatcher, status, context) ->
-                new ReceiveChannelEndpoint(channel, dispatcher, status, context) {
-                  @Override
-                  public void openChannel() {
-                    super.openChannel();
-                    watch(idle, this);
-                  }
-                })
-        .sendChannelEndpointSupplier(
-            (channel, status, context) ->
-                new SendChannelEndpoint(channel, status, context) {
-                  @Override
-                  public void openChannel() {
-                    super.openChannel();
-                    watch(idle, this);
-                  }
-                })
         // It only finds addresses of hosts.
         .asyncExecutorIdleStrategy(
             new BackoffIdleStrategy(1, 1, NAMES_PAUSE_NANOS_MIN, NAMES_PAUSE_NANOS_MAX))
@@ -208,19 +199,11 @@ final class MediaPlane implements AutoCloseable {
         .clientName("floe");
   }
 
-  private static void watch(WakeableIdle idle, UdpChannelTransport transport) {
-    try {
-      idle.watch(transport.receiveDatagramChannel());
-    } catch (ClosedChannelException e) {
-      LOG.atDebug().setCause(e).log("A channel was closed as soon as it was opened");
-    }
-  }
-
   /// The driver refuses to start with a window that exceeds the socket buffer.
   private static int windowBytes(TransportSettings settings, int socketBufferBytes) {
     int wanted = settings.receiveWindowBytes();
     if (wanted > socketBufferBytes) {
-      // Linux's default limit is a little below the default window, which is no cause for alarm.
+      // Many distributions have a limit below the default window. That is enough within a zone.
       LOG.atLevel(wanted > TransportSettings.RECEIVE_WINDOW_BYTES_DEFAULT ? Level.WARN : Level.INFO)
           .log(
               "floe.replication.receive-window is lowered from {} to {} bytes, the kernel's limit;"
@@ -291,18 +274,31 @@ final class MediaPlane implements AutoCloseable {
   /// Begins to make a publication.
   ///
   /// @return its registration, for [#publication]
-  long addPublication(InetAddress ip, int port, int lane) {
-    int wanted = ip.isLoopbackAddress() ? settings.loopbackMtuBytes() : settings.mtuBytes();
-    // Aeron's rule: a packet is no longer than the longest message.
-    int mtu = Math.min(wanted, Lane.termBytes(settings, lane) / 8);
+  long addPublication(InetSocketAddress to, int lane, int termBytes) {
+    // To Aeron the MTU is the size of a block. Its rule: no longer than the longest message.
+    int mtu = Math.min(TransportSettings.MTU_BYTES_MAX, termBytes / 8);
     return aeron.asyncAddExclusivePublication(
         "aeron:udp?endpoint="
-            + new DataAddress(ip.getHostAddress(), port)
+            + new DataAddress(to.getAddress().getHostAddress(), to.getPort())
             + "|term-length="
-            + Lane.termBytes(settings, lane)
+            + termBytes
             + "|mtu="
             + mtu,
         Lane.streamId(lane));
+  }
+
+  int datagramBytesMax(InetSocketAddress peer) {
+    return Datagrams.bytesMax(settings, peer);
+  }
+
+  /// Any thread.
+  UdpEndpoints endpoints() {
+    return endpoints;
+  }
+
+  /// The receive window in force. Any thread.
+  int windowBytes() {
+    return driver.context().initialWindowLength();
   }
 
   /// @return null while it is not ready

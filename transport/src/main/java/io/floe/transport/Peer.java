@@ -3,7 +3,6 @@ package io.floe.transport;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.security.SecureRandom;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -58,11 +57,6 @@ final class Peer {
   /// Signs of life in one `peerTimeout`.
   private static final int ALIVE_PER_TIMEOUT = 8;
 
-  private static final int ALIVE_BYTES = 32;
-
-  /// A bit in the byte that follows those. Release 0.2.0 neither sends nor reads that byte.
-  private static final int KNOWS_KEY_UPDATES = 1;
-
   /// Bounds the memory of [#pairedNonces].
   private static final int PAIRED_NONCES_MAX = 16;
 
@@ -108,8 +102,8 @@ final class Peer {
   private long handshakeSentNanos;
   private long openSentNanos;
   private long aliveNanos;
-  private long peerStampNanos;
-  private long peerStampHeardNanos;
+  private @Nullable Alive peerAlive;
+  private long peerAliveNanos;
 
   // Read by any thread.
   private volatile boolean hasHeard;
@@ -189,10 +183,10 @@ final class Peer {
   }
 
   /// One round: publications, signs of life, handshakes.
-  void tick(MediaPlane plane, long now) {
-    preparePublications(plane, now);
+  void tick(MediaPlane plane, TermSizes sizes, long now) {
+    preparePublications(plane, sizes, now);
     if (current != null) {
-      tickUp(now);
+      tickUp(current, plane, sizes, now);
     }
     boolean isDue =
         mustAnswer
@@ -202,15 +196,14 @@ final class Peer {
       sendHandshake(now);
     }
     if (forming != null) {
-      tickForming(forming, now);
+      tickForming(forming, sizes, now);
     }
   }
 
   /// Sends what waits and tells who waits.
   int work() {
     int work = 0;
-    for (StreamKind stream : StreamKind.values()) {
-      SendLane lane = send[stream.lane];
+    for (SendLane lane : send) {
       if (lane.hasPieces() && lane.pump()) {
         work++;
       }
@@ -219,6 +212,16 @@ final class Peer {
       }
     }
     return work;
+  }
+
+  /// Whether this peer waits for the driver to do something other than receive data.
+  boolean isWaitingForDriver() {
+    for (SendLane lane : send) {
+      if (lane.hasPieces() || lane.isAwaited()) {
+        return true;
+      }
+    }
+    return forming != null;
   }
 
   private int runWaiting(SendLane lane) {
@@ -244,7 +247,7 @@ final class Peer {
     }
   }
 
-  private void preparePublications(MediaPlane plane, long now) {
+  private void preparePublications(MediaPlane plane, TermSizes sizes, long now) {
     if (current == null && address.refresh(now)) {
       over("the peer has another IP address");
       publications.removeAll(plane);
@@ -255,10 +258,15 @@ final class Peer {
         publications.remove(plane, lane);
       }
     }
-    publications.prepare(plane, address, now);
+    publications.prepare(plane, address, sizes, now);
+    if (current == null) {
+      publications.cancelResizes(plane);
+    } else if (peerAlive != null) {
+      publications.resize(plane, sizes, peerAlive, roundTripNanos, now);
+    }
   }
 
-  private void tickUp(long now) {
+  private void tickUp(Session session, MediaPlane plane, TermSizes sizes, long now) {
     for (int lane = 0; lane < Lane.COUNT; lane++) {
       if (!send[lane].isConnected()) {
         over("nobody receives lane " + Lane.name(lane));
@@ -270,21 +278,27 @@ final class Peer {
       over("silent for " + shared.settings().peerTimeout().toMillis() + " ms");
       return;
     }
-    if (now - aliveNanos >= timeoutNanos / ALIVE_PER_TIMEOUT && sendAlive(now)) {
+    if (now - aliveNanos >= timeoutNanos / ALIVE_PER_TIMEOUT && sendAlive(session, sizes, now)) {
       aliveNanos = now;
+      // It measures the round trip, which must not include the driver's sleep.
+      plane.wakeDriver();
     }
   }
 
-  private boolean sendAlive(long now) {
-    // Own time; the peer's latest, and how long ago it came; how long ago anything came.
-    ByteBuffer alive = ByteBuffer.allocate(ALIVE_BYTES + 1).order(ByteOrder.LITTLE_ENDIAN);
-    alive.putLong(now).putLong(peerStampNanos);
-    alive.putLong(peerStampNanos == 0 ? 0 : now - peerStampHeardNanos);
-    alive.putLong(Math.max(0, now - heardNanos)).put((byte) KNOWS_KEY_UPDATES).flip();
-    return send[Lane.CONTROL].control(FrameHeader.ALIVE, alive);
+  private boolean sendAlive(Session session, TermSizes sizes, long now) {
+    Alive alive =
+        new Alive(
+            now,
+            peerAlive == null ? 0 : peerAlive.stampNanos(),
+            peerAlive == null ? 0 : now - peerAliveNanos,
+            Math.max(0, now - heardNanos),
+            true,
+            sizes.roomBytes(),
+            session.boundPublications());
+    return send[Lane.CONTROL].control(FrameHeader.ALIVE, alive.encode());
   }
 
-  private void tickForming(Session session, long now) {
+  private void tickForming(Session session, TermSizes sizes, long now) {
     boolean mustRepeat = !session.isConfirmedByPeer() && now - openSentNanos >= OPEN_NANOS;
     for (int lane = 0; lane < Lane.COUNT; lane++) {
       boolean isConnected = send[lane].isConnected();
@@ -304,7 +318,7 @@ final class Peer {
     }
     if (session.isComplete() && !session.hasConfirmed()) {
       attach(session, Lane.CONTROL);
-      if (sendAlive(now)) {
+      if (sendAlive(session, sizes, now)) {
         session.confirmationSent();
       }
     }
@@ -452,7 +466,7 @@ final class Peer {
       forming = null;
     }
     over("the peer restarted");
-    peerStampNanos = 0;
+    peerAlive = null;
     // During a rotation the ends sign with different keys. Both take that of the lower node id.
     boolean isLower = shared.settings().node().value() < node.value();
     forming =
@@ -482,29 +496,28 @@ final class Peer {
 
   void onOpen(Session session, int lane, Inbound inbound) {
     session.bind(lane, inbound);
+    // The sender of a lane that has moved keeps its old publication until the next heartbeat.
+    aliveNanos = System.nanoTime() - shared.settings().peerTimeout().toNanos();
     onHeard();
   }
 
   void onAlive(Session session, byte[] payload, int length) {
     onHeard();
-    if (!session.isConfirmedByPeer()
-        && length > ALIVE_BYTES
-        && (payload[ALIVE_BYTES] & KNOWS_KEY_UPDATES) != 0) {
+    Alive alive = Alive.decode(payload, length);
+    if (!session.isConfirmedByPeer() && alive != null && alive.knowsKeyUpdates()) {
       session.enableKeyUpdates();
     }
     session.confirmationReceived();
-    if (length < ALIVE_BYTES) {
+    if (alive == null) {
       return;
     }
-    ByteBuffer in = ByteBuffer.wrap(payload, 0, length).order(ByteOrder.LITTLE_ENDIAN);
-    peerStampNanos = in.getLong();
-    peerStampHeardNanos = heardNanos;
-    long ownStampNanos = in.getLong();
-    long sinceStampNanos = in.getLong();
-    if (ownStampNanos != 0) {
-      roundTripNanos = Math.max(0, heardNanos - ownStampNanos - sinceStampNanos);
+    peerAlive = alive;
+    peerAliveNanos = heardNanos;
+    if (alive.echoedStampNanos() != 0) {
+      roundTripNanos =
+          Math.max(0, heardNanos - alive.echoedStampNanos() - alive.sinceEchoedNanos());
     }
-    if (in.getLong() > shared.settings().peerTimeout().toNanos() / 4 * 3) {
+    if (alive.silentNanos() > shared.settings().peerTimeout().toNanos() / 4 * 3) {
       // It is heard and does not hear: it is about to give this node up.
       end(session, "the peer does not hear this node");
     }
@@ -586,7 +599,7 @@ final class Peer {
   /// Takes the publications away from all threads: their memory goes.
   void unmap() {
     for (SendLane lane : send) {
-      lane.publication(null);
+      lane.writer(null);
     }
   }
 

@@ -4,6 +4,7 @@ import io.aeron.ExclusivePublication;
 import io.aeron.exceptions.RegistrationException;
 import io.floe.model.NodeId;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -26,17 +27,20 @@ final class Publications {
 
   private final NodeId node;
   private final SendLane[] lanes;
+  private final LaneResizer[] resizers = new LaneResizer[Lane.COUNT];
   private final long[] registrations = new long[Lane.COUNT];
   private final long[] retryNanos = new long[Lane.COUNT];
 
   /// Handshakes of the peer since each lane was last connected or got its publication.
   private final int[] unanswered = new int[Lane.COUNT];
 
+  private @Nullable InetSocketAddress destination;
   private @Nullable String problem;
 
   Publications(NodeId node, SendLane[] lanes) {
     this.node = node;
     this.lanes = lanes;
+    Arrays.setAll(resizers, lane -> new LaneResizer(node, lane, lanes[lane]));
     Arrays.fill(registrations, NO_REGISTRATION);
     Arrays.fill(retryNanos, System.nanoTime());
   }
@@ -54,7 +58,7 @@ final class Publications {
   }
 
   /// Takes the next step towards a publication on every lane.
-  void prepare(MediaPlane plane, PeerAddress address, long nowNanos) {
+  void prepare(MediaPlane plane, PeerAddress address, TermSizes sizes, long nowNanos) {
     InetAddress ip = address.ip();
     if (ip == null) {
       return;
@@ -62,10 +66,11 @@ final class Publications {
     for (int lane = 0; lane < Lane.COUNT; lane++) {
       if (registrations[lane] == NO_REGISTRATION) {
         if (nowNanos - retryNanos[lane] >= 0) {
-          registrations[lane] = plane.addPublication(ip, address.advertised().port(), lane);
+          destination = new InetSocketAddress(ip, address.advertised().port());
+          registrations[lane] = plane.addPublication(destination, lane, sizes.idleBytes(lane));
         }
       } else if (lanes[lane].publication() == null) {
-        poll(plane, address, lane, nowNanos);
+        poll(plane, address, ip, lane, nowNanos);
       } else if (lanes[lane].isConnected()) {
         unanswered[lane] = 0;
       } else if (unanswered[lane] >= UNANSWERED_HANDSHAKES_MAX) {
@@ -78,11 +83,29 @@ final class Publications {
     }
   }
 
-  private void poll(MediaPlane plane, PeerAddress address, int lane, long nowNanos) {
+  /// Adapts the term lengths to the traffic. The session must be up.
+  void resize(MediaPlane plane, TermSizes sizes, Alive peer, long roundTripNanos, long nowNanos) {
+    if (destination != null && peer.followsMoves()) {
+      for (int lane = Lane.CONTROL + 1; lane < Lane.COUNT; lane++) {
+        resizers[lane].tick(plane, destination, sizes, peer, roundTripNanos, nowNanos);
+      }
+    }
+  }
+
+  /// There is no session, so each lane needs only the publication that it has now.
+  void cancelResizes(MediaPlane plane) {
+    for (LaneResizer resizer : resizers) {
+      resizer.cancel(plane);
+    }
+  }
+
+  private void poll(
+      MediaPlane plane, PeerAddress address, InetAddress ip, int lane, long nowNanos) {
     try {
       ExclusivePublication publication = plane.publication(registrations[lane]);
       if (publication != null) {
-        lanes[lane].publication(publication);
+        InetSocketAddress to = new InetSocketAddress(ip, address.advertised().port());
+        lanes[lane].writer(new FragmentWriter(publication, plane.datagramBytesMax(to)));
         unanswered[lane] = 0;
       }
     } catch (RegistrationException e) {
@@ -105,8 +128,9 @@ final class Publications {
 
   /// @param plane null if the driver is gone, and its publications with it
   void remove(@Nullable MediaPlane plane, int lane) {
+    resizers[lane].cancel(plane);
     ExclusivePublication publication = lanes[lane].publication();
-    lanes[lane].publication(null);
+    lanes[lane].writer(null);
     if (plane != null && !plane.isBroken()) {
       if (publication != null) {
         publication.close();

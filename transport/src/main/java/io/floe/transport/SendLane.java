@@ -1,12 +1,9 @@
 package io.floe.transport;
 
-import io.aeron.DirectBufferVector;
 import io.aeron.ExclusivePublication;
-import io.aeron.Publication;
 import java.nio.ByteBuffer;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /// The sending half of one lane to one peer: a publication and, while a session is up, its seal and
@@ -24,10 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class SendLane {
   private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
   private static final ByteBuffer[] NO_PARTS = {};
-  private static final byte[] NOTHING = new byte[0];
-
-  /// A term ends in the middle of an offer at most once; more would be a fault of Aeron.
-  private static final int ADMIN_ACTIONS_MAX = 4;
 
   private final int lane;
   private final Authentication.Mode mode;
@@ -38,23 +31,21 @@ final class SendLane {
 
   private final FrameHeader header = new FrameHeader();
   private final byte[] tag = new byte[FrameAuthenticator.TAG_BYTES];
-  private final DirectBufferVector headerVector =
-      new DirectBufferVector(header.buffer(), 0, FrameHeader.BYTES);
-  private final DirectBufferVector tagVector =
-      new DirectBufferVector(new UnsafeBuffer(tag), 0, FrameAuthenticator.TAG_BYTES);
-  private DirectBufferVector[] partVectors = new DirectBufferVector[0];
-  private DirectBufferVector[][] vectorsByCount = new DirectBufferVector[0][];
-  private byte[] scratch = NOTHING;
-  private final UnsafeBuffer scratchBuffer = new UnsafeBuffer(NOTHING);
+  private final ByteBuffer headerBytes = ByteBuffer.wrap(header.bytes());
+  private final ByteBuffer tagBytes = ByteBuffer.wrap(tag);
+  private ByteBuffer encrypted = ByteBuffer.allocate(0);
 
   // Written under the lock, the publication by the transport's thread only; read by that thread
   // without it, so that it never waits for a copy.
-  private volatile @Nullable ExclusivePublication publication;
+  private volatile @Nullable FragmentWriter writer;
   private volatile @Nullable FrameAuthenticator authenticator;
   private volatile boolean isBroken;
 
   /// A long message of which pieces are still to go.
   private volatile byte @Nullable [] pieces;
+
+  /// Where the lane continues after the message in hand.
+  private volatile @Nullable FragmentWriter successor;
 
   private long session;
   private long nextSequence;
@@ -80,8 +71,9 @@ final class SendLane {
       length += part.remaining();
     }
     synchronized (this) {
+      move();
       FrameAuthenticator by = authenticator;
-      ExclusivePublication to = publication;
+      FragmentWriter to = writer;
       if (length > (by == null ? ownMessageBytesMax : messageBytesMax)) {
         return Offer.TOO_LARGE;
       }
@@ -89,8 +81,8 @@ final class SendLane {
         notConnected++;
         return Offer.NOT_CONNECTED;
       }
-      if (pieces != null || to.availableWindow() <= 0) {
-        return refused(to.isConnected());
+      if (pieces != null || !to.hasRoom()) {
+        return refused(to.publication().isConnected());
       }
       return length <= frameBytesMax(to)
           ? whole(to, by, (int) length, first, parts)
@@ -108,11 +100,7 @@ final class SendLane {
   }
 
   private Offer whole(
-      ExclusivePublication to,
-      FrameAuthenticator by,
-      int length,
-      ByteBuffer first,
-      ByteBuffer[] parts) {
+      FragmentWriter to, FrameAuthenticator by, int length, ByteBuffer first, ByteBuffer[] parts) {
     Offer result = frame(FrameHeader.MESSAGE, to, by, length, length, first, parts);
     if (result == Offer.SENT) {
       messagesSent++;
@@ -141,7 +129,7 @@ final class SendLane {
   synchronized boolean pump() {
     byte[] message = pieces;
     FrameAuthenticator by = authenticator;
-    ExclusivePublication to = publication;
+    FragmentWriter to = writer;
     if (message == null || by == null || to == null || isBroken) {
       return false;
     }
@@ -167,7 +155,7 @@ final class SendLane {
   /// Sends a frame of the session itself, with the lane's next sequence.
   synchronized boolean control(int kind, ByteBuffer payload) {
     FrameAuthenticator by = authenticator;
-    ExclusivePublication to = publication;
+    FragmentWriter to = writer;
     int length = payload.remaining();
     return by != null
         && to != null
@@ -178,83 +166,71 @@ final class SendLane {
   /// Sends a frame before the session is up, as its first, or outside any.
   synchronized boolean outside(
       int kind, FrameAuthenticator by, long ofSession, ByteBuffer payload) {
-    ExclusivePublication to = publication;
+    FragmentWriter to = writer;
     if (to == null || isBroken) {
       return false;
     }
     int length = payload.remaining();
     header.set(kind, lane, mode, node, length, length, cluster, ofSession, 0);
-    return sent(offerFrame(to, by, length, payload, NO_PARTS)) == Offer.SENT;
+    return write(to, by, length, payload, NO_PARTS) == Offer.SENT;
   }
 
   private Offer frame(
       int kind,
-      ExclusivePublication to,
+      FragmentWriter to,
       FrameAuthenticator by,
       int payload,
       int message,
       ByteBuffer first,
       ByteBuffer[] parts) {
     header.set(kind, lane, mode, node, payload, message, cluster, session, nextSequence);
-    Offer result = sent(offerFrame(to, by, payload, first, parts));
+    Offer result = write(to, by, payload, first, parts);
     if (result == Offer.SENT) {
       nextSequence++;
     }
     return result;
   }
 
-  private Offer sent(long position) {
-    if (position > 0) {
-      return Offer.SENT;
+  /// Writes the frame whose header has been set.
+  private Offer write(
+      FragmentWriter to, FrameAuthenticator by, int payload, ByteBuffer first, ByteBuffer[] parts) {
+    if (!to.hasRoom()) {
+      return refused(to.publication().isConnected());
     }
-    if (position == Publication.CLOSED || position == Publication.MAX_POSITION_EXCEEDED) {
-      isBroken = true;
-      return refused(false);
-    }
-    return refused(position != Publication.NOT_CONNECTED);
-  }
-
-  private long offerFrame(
-      ExclusivePublication to,
-      FrameAuthenticator by,
-      int payload,
-      ByteBuffer first,
-      ByteBuffer[] parts) {
-    boolean isDone = false;
+    boolean isComplete = false;
     try {
-      long position;
+      int length = FrameHeader.BYTES + payload + by.tagBytes();
+      to.begin(length);
       if (by instanceof FrameAuthenticator.Gcm gcm) {
-        int length = FrameHeader.BYTES + payload + FrameAuthenticator.TAG_BYTES;
-        byte[] bytes = scratch(length);
-        gcm.encrypt(header.bytes(), first, parts, bytes);
-        int tries = 0;
-        do {
-          position = to.offer(scratchBuffer, 0, length);
-        } while (position == Publication.ADMIN_ACTION && ++tries < ADMIN_ACTIONS_MAX);
+        putEncrypted(to, gcm, length, first, parts);
       } else {
-        DirectBufferVector[] vectors = vectors(by, first, parts);
-        int tries = 0;
-        do {
-          position = to.offer(vectors);
-        } while (position == Publication.ADMIN_ACTION && ++tries < ADMIN_ACTIONS_MAX);
+        putPlain(to, by, first, parts);
       }
-      isDone = true;
-      return position;
+      isComplete = to.isComplete();
     } finally {
-      // Whoever fails in the middle of a write leaves a hole in the log that nobody closes.
-      if (!isDone) {
+      // A frame that ends in its middle leaves a log that no receiver can continue.
+      if (!isComplete) {
         isBroken = true;
       }
     }
+    return isComplete ? Offer.SENT : refused(false);
   }
 
-  private DirectBufferVector[] vectors(
-      FrameAuthenticator by, ByteBuffer first, ByteBuffer[] parts) {
-    int count = 0;
-    count = addPart(count, first);
-    for (ByteBuffer part : parts) {
-      count = addPart(count, part);
+  private void putEncrypted(
+      FragmentWriter to,
+      FrameAuthenticator.Gcm gcm,
+      int length,
+      ByteBuffer first,
+      ByteBuffer[] parts) {
+    if (encrypted.capacity() < length) {
+      encrypted = ByteBuffer.allocate(MessagePool.rounded(length));
     }
+    gcm.encrypt(header.bytes(), first, parts, encrypted.array());
+    to.put(encrypted.limit(length));
+  }
+
+  private void putPlain(
+      FragmentWriter to, FrameAuthenticator by, ByteBuffer first, ByteBuffer[] parts) {
     if (by instanceof FrameAuthenticator.Hmac hmac) {
       hmac.begin(header.bytes());
       hmac.add(first);
@@ -263,78 +239,65 @@ final class SendLane {
       }
       hmac.end(tag);
     }
-    int size = 1 + count + (by.tagBytes() == 0 ? 0 : 1);
-    DirectBufferVector[] vectors = vectorsOf(size);
-    vectors[0] = headerVector;
-    System.arraycopy(partVectors, 0, vectors, 1, count);
+    to.put(headerBytes);
+    to.put(first);
+    for (ByteBuffer part : parts) {
+      to.put(part);
+    }
     if (by.tagBytes() > 0) {
-      vectors[size - 1] = tagVector;
+      to.put(tagBytes);
     }
-    return vectors;
   }
 
-  private int addPart(int count, ByteBuffer part) {
-    int length = part.remaining();
-    if (length == 0) {
-      // Aeron takes an empty vector for a mistake.
-      return count;
-    }
-    if (count == partVectors.length) {
-      DirectBufferVector[] more = new DirectBufferVector[count * 2 + 2];
-      System.arraycopy(partVectors, 0, more, 0, count);
-      for (int i = count; i < more.length; i++) {
-        more[i] = new DirectBufferVector(new UnsafeBuffer(NOTHING), 0, 0);
-      }
-      partVectors = more;
-    }
-    DirectBufferVector vector = partVectors[count];
-    ((UnsafeBuffer) vector.buffer()).wrap(part, part.position(), length);
-    vector.reset(vector.buffer(), 0, length);
-    return count + 1;
-  }
-
-  private DirectBufferVector[] vectorsOf(int size) {
-    if (size >= vectorsByCount.length) {
-      DirectBufferVector[][] more = new DirectBufferVector[size + 1][];
-      System.arraycopy(vectorsByCount, 0, more, 0, vectorsByCount.length);
-      for (int i = vectorsByCount.length; i < more.length; i++) {
-        more[i] = new DirectBufferVector[i];
-      }
-      vectorsByCount = more;
-    }
-    return vectorsByCount[size];
-  }
-
-  private byte[] scratch(int length) {
-    if (scratch.length < length) {
-      scratch = new byte[MessagePool.rounded(length)];
-      scratchBuffer.wrap(scratch);
-    }
-    return scratch;
-  }
-
-  private static int frameBytesMax(ExclusivePublication publication) {
-    return publication.maxMessageLength() - FrameHeader.BYTES - FrameAuthenticator.TAG_BYTES;
+  private static int frameBytesMax(FragmentWriter to) {
+    return to.publication().maxMessageLength() - FrameHeader.BYTES - FrameAuthenticator.TAG_BYTES;
   }
 
   // The transport's thread.
 
-  synchronized void publication(@Nullable ExclusivePublication to) {
-    publication = to;
+  synchronized void writer(@Nullable FragmentWriter to) {
+    writer = to;
+    successor = null;
     isBroken = false;
   }
 
+  /// Names the publication on which the lane continues; null withdraws it.
+  synchronized void moveTo(@Nullable FragmentWriter next) {
+    successor = next;
+    move();
+  }
+
+  /// Continues on the successor, unless a message is half sent. Any thread.
+  void move() {
+    if (successor == null) {
+      return;
+    }
+    synchronized (this) {
+      FragmentWriter next = successor;
+      FrameAuthenticator by = authenticator;
+      if (next != null
+          && by != null
+          && pieces == null
+          && !isBroken
+          && frame(FrameHeader.MOVED, next, by, 0, 0, NO_BYTES, NO_PARTS) == Offer.SENT) {
+        writer = next;
+        successor = null;
+      }
+    }
+  }
+
   @Nullable ExclusivePublication publication() {
-    return publication;
+    FragmentWriter to = writer;
+    return to == null ? null : to.publication();
   }
 
   boolean isConnected() {
-    ExclusivePublication to = publication;
+    ExclusivePublication to = publication();
     return to != null && !isBroken && to.isConnected();
   }
 
   boolean isBroken() {
-    ExclusivePublication to = publication;
+    ExclusivePublication to = publication();
     return isBroken || (to != null && to.isClosed());
   }
 
@@ -348,6 +311,7 @@ final class SendLane {
 
   synchronized void detach() {
     authenticator = null;
+    successor = null;
     pieces = null;
   }
 
@@ -356,12 +320,8 @@ final class SendLane {
   }
 
   boolean isWritable() {
-    ExclusivePublication to = publication;
-    return authenticator != null
-        && pieces == null
-        && !isBroken
-        && to != null
-        && to.availableWindow() > 0;
+    FragmentWriter to = writer;
+    return authenticator != null && pieces == null && !isBroken && to != null && to.hasRoom();
   }
 
   void await(Runnable task) {

@@ -1,6 +1,8 @@
 package io.floe.transport;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// One session in the making, in use or over.
@@ -147,6 +149,13 @@ final class Session {
 
   void bind(int lane, Inbound inbound) {
     bound[lane] = inbound;
+  }
+
+  /// Aeron's session ids of the publications that carry the peer's stream lanes.
+  List<Integer> boundPublications() {
+    return Arrays.stream(bound, Lane.CONTROL + 1, Lane.COUNT)
+        .map(inbound -> inbound == null ? 0 : inbound.image().sessionId())
+        .toList();
   }
 
   /// Whether our handshake went out that lets the peer form this session.

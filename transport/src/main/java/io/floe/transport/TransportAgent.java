@@ -52,6 +52,10 @@ final class TransportAgent implements Agent, Inbound.Receiver {
   private static final int FREE_PORT_TRIES = 20;
   private static final int REPORTS_MAX = 1_000;
 
+  /// The driver is woken to advance the receive windows after this much has been read: a quarter of
+  /// the smallest window. It sees smaller amounts after its next pause.
+  private static final long READ_BYTES_PER_WAKE = TransportSettings.TERM_BYTES_MIN / 8;
+
   /// Kept for later messages.
   private static final long POOL_BYTES = 32L << 20;
 
@@ -80,6 +84,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
   private volatile @Nullable MediaPlane plane;
 
   private volatile DriverHome home;
+  private TermSizes termSizes;
   private DataAddress address;
   private int planes;
   private long brokenNanos;
@@ -87,6 +92,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
   private long launchPauseNanos = RESTART_PAUSE_NANOS_MIN;
   private long tickedNanos;
   private long sampledNanos;
+  private long readSinceWakeBytes;
   private final long[] earlierCounters = new long[3];
   private final long[] planeCounters = new long[3];
 
@@ -98,6 +104,9 @@ final class TransportAgent implements Agent, Inbound.Receiver {
   private volatile boolean isClosing;
   private volatile boolean hasEnded;
   private volatile @Nullable Thread thread;
+  private volatile boolean isWaitingForDriver;
+  private final UdpCounters udpCounters = new UdpCounters();
+  private volatile long sharedMemoryBytes;
   private volatile long naksSent;
   private volatile long naksReceived;
   private volatile long retransmits;
@@ -116,8 +125,9 @@ final class TransportAgent implements Agent, Inbound.Receiver {
     this.listener = listener;
     this.home = home;
     this.space = space;
+    this.termSizes = space.termSizes(settings, settings.peersExpected(), home);
     this.address = settings.bind();
-    this.idle = new WakeableIdle(settings, this::wakeDriver);
+    this.idle = new WakeableIdle(settings, () -> {});
     this.cluster = Keys.clusterHash(settings.clusterId());
     this.shared =
         new Peer.Shared(
@@ -179,7 +189,9 @@ final class TransportAgent implements Agent, Inbound.Receiver {
         address,
         this::onImage,
         this::onImageGone,
+        this::onDriverWork,
         idle::wake,
+        udpCounters,
         this::unmap,
         this::onAeronError);
   }
@@ -202,6 +214,12 @@ final class TransportAgent implements Agent, Inbound.Receiver {
     MediaPlane on = plane;
     if (on != null) {
       on.wakeDriver();
+    }
+  }
+
+  private void onDriverWork() {
+    if (isWaitingForDriver) {
+      idle.wake();
     }
   }
 
@@ -245,7 +263,21 @@ final class TransportAgent implements Agent, Inbound.Receiver {
         restarts.get(),
         framesOfOtherSessions.get(),
         framesRefused.get(),
-        handshakesRefused.get());
+        handshakesRefused.get(),
+        network(),
+        sharedMemoryBytes);
+  }
+
+  private TransportStatistics.Network network() {
+    MediaPlane on = plane;
+    return new TransportStatistics.Network(
+        udpCounters.datagramsSent(),
+        udpCounters.sendCalls(),
+        on == null ? null : on.endpoints().sendRefusal(),
+        on == null ? null : on.endpoints().receiveRefusal(),
+        on != null && on.endpoints().hasRemotePeer(),
+        on == null ? settings.receiveWindowBytes() : on.windowBytes(),
+        settings.receiveWindowBytes());
   }
 
   Peer newPeer(NodeId node, DataAddress at) {
@@ -258,7 +290,12 @@ final class TransportAgent implements Agent, Inbound.Receiver {
     peers.put(peer.node().value(), peer);
     if (peers.size() > settings.peersExpected() && !isFailed && !isClosing) {
       makeRoom(peer);
+      countPeers();
     }
+  }
+
+  private void countPeers() {
+    termSizes = space.termSizes(settings, Math.max(settings.peersExpected(), peers.size()), home);
   }
 
   /// Moves the driver to another directory if a peer does not fit into the present one.
@@ -302,6 +339,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
       peers.remove(peer.node().value());
       reports.removeIf(report -> report.node() == peer.node().value());
       peer.forget(plane, "the peer was forgotten");
+      countPeers();
     }
   }
 
@@ -352,23 +390,32 @@ final class TransportAgent implements Agent, Inbound.Receiver {
       breakPlane(null);
       return 1;
     }
-    work += receive();
+    int received = receive();
     long now = System.nanoTime();
     boolean isTick = now - tickedNanos >= TICK_NANOS;
     if (isTick) {
       tickedNanos = now;
     }
+    boolean isWaiting = false;
     for (Peer peer : peers.values()) {
       if (isTick) {
-        peer.tick(on, now);
+        peer.tick(on, termSizes, now);
       }
       work += peer.work();
+      isWaiting |= peer.isWaitingForDriver();
+    }
+    if (isWaiting != isWaitingForDriver) {
+      isWaitingForDriver = isWaiting;
+    }
+    if (work > 0 || readSinceWakeBytes >= READ_BYTES_PER_WAKE) {
+      readSinceWakeBytes = 0;
+      on.wakeDriver();
     }
     if (now - sampledNanos >= SAMPLE_NANOS) {
       sampledNanos = now;
       sample(on);
     }
-    return work;
+    return work + received;
   }
 
   /// Also runs the writers and replicas that the messages woke.
@@ -380,7 +427,10 @@ final class TransportAgent implements Agent, Inbound.Receiver {
       for (int lane : LANES_IN_ORDER) {
         List<Inbound> ofLane = inbounds.get(lane);
         for (int i = 0; i < ofLane.size(); i++) {
-          work += ofLane.get(i).poll(FRAGMENTS[lane]);
+          Inbound inbound = ofLane.get(i);
+          long before = inbound.image().position();
+          work += inbound.poll(FRAGMENTS[lane]);
+          readSinceWakeBytes += inbound.image().position() - before;
         }
       }
       return work;
@@ -390,6 +440,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
   }
 
   private void sample(MediaPlane on) {
+    sharedMemoryBytes = on.counter(SystemCounterDescriptor.BYTES_CURRENTLY_MAPPED);
     planeCounters[0] = on.counter(SystemCounterDescriptor.NAK_MESSAGES_SENT);
     planeCounters[1] = on.counter(SystemCounterDescriptor.NAK_MESSAGES_RECEIVED);
     planeCounters[2] = on.counter(SystemCounterDescriptor.RETRANSMITS_SENT);

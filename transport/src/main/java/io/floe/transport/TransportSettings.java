@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// @param mtuBytes longest UDP payload to a peer that is not on a loopback address; 1408 passes
 ///   every Ethernet
 /// @param loopbackMtuBytes the same to a peer on a loopback address; both are lowered to an eighth
-///   of the lane's term
-/// @param termBytes length of a log buffer of DATA and BULK: a power of two, 64 KiB to 1 GiB. Each
-///   takes three of them at each end. A message above an eighth of it is copied once and sent in
-///   pieces
+///   of the lane's term, and to what the route carries
+/// @param termBytes greatest length of a log buffer of DATA and BULK: a power of two, 64 KiB to 1
+///   GiB. Each takes three of them at each end. A message above an eighth of it is copied once and
+///   sent in pieces
 /// @param acksTermBytes the same for ACKS
 /// @param receiveWindowBytes how far a sender may run ahead of this receiver on one lane
 /// @param messageBytesMax longest message to receive; also the bound for sending, together with
@@ -74,7 +74,8 @@ public record TransportSettings(
 
   public static final int RECEIVE_WINDOW_BYTES_MAX = 16 << 20;
 
-  static final int RECEIVE_WINDOW_BYTES_DEFAULT = 256 << 10;
+  /// Fills a link of 10 Gbit/s at a round trip of 1.2 ms, which is usual between zones.
+  static final int RECEIVE_WINDOW_BYTES_DEFAULT = 2 << 20;
 
   private static final int CLUSTER_ID_CHARACTERS_MAX = 64;
 

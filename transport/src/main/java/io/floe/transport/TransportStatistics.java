@@ -2,6 +2,7 @@ package io.floe.transport;
 
 import io.floe.model.NodeId;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Counters since the start. All grow only, except where said.
 ///
@@ -13,6 +14,8 @@ import java.util.Map;
 /// @param framesOfOtherSessions frames dropped because their session is over or was never here
 /// @param framesRefused frames dropped because they were malformed, forged or of a stranger
 /// @param handshakesRefused handshakes refused
+/// @param network how the kernel carries the traffic
+/// @param sharedMemoryBytes what the driver has mapped. Changes
 public record TransportStatistics(
     Map<NodeId, Peer> peers,
     long naksSent,
@@ -21,7 +24,27 @@ public record TransportStatistics(
     long driverRestarts,
     long framesOfOtherSessions,
     long framesRefused,
-    long handshakesRefused) {
+    long handshakesRefused,
+    Network network,
+    long sharedMemoryBytes) {
+
+  /// The sockets. Only the two counts never fall.
+  ///
+  /// @param datagramsSent those that carried frames, retransmissions included
+  /// @param sendCalls the system calls that sent them
+  /// @param sendRefusal why datagrams to some peer are sent one by one; null if they are not
+  /// @param receiveRefusal why datagrams are read one by one; null if they are not
+  /// @param hasRemotePeer whether a peer's address is not a loopback address
+  /// @param windowBytes the receive window in force
+  /// @param configuredWindowBytes more than that if the kernel limits the socket buffer
+  public record Network(
+      long datagramsSent,
+      long sendCalls,
+      @Nullable String sendRefusal,
+      @Nullable String receiveRefusal,
+      boolean hasRemotePeer,
+      int windowBytes,
+      int configuredWindowBytes) {}
 
   /// One peer.
   ///

@@ -9,6 +9,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.concurrent.IdleStrategy;
+import org.jspecify.annotations.Nullable;
 
 /// Lets a thread sleep in the kernel while it has nothing to do, until a packet comes on a watched
 /// channel, somebody wakes it, or a pause is over. So an idle node costs next to nothing, and a
@@ -25,12 +26,32 @@ final class WakeableIdle implements IdleStrategy, AutoCloseable {
   /// Rounds without work before the thread goes to sleep.
   private static final int CHECKS = 3;
 
+  /// Rounds with work after which the thread asks which channels have become readable.
+  private static final int BUSY_ROUNDS_PER_SELECT = 4;
+
+  /// Whether reading a channel may return something. It saves the system call on an empty one.
+  static final class Readiness {
+    private boolean isReadable = true;
+
+    boolean isReadable() {
+      return isReadable;
+    }
+
+    /// Notes and returns the result of a read, which is null if the channel was empty.
+    <T> @Nullable T after(@Nullable T result) {
+      isReadable = result != null;
+      return result;
+    }
+  }
+
   private final Selector selector;
   private final long pauseMillisMin;
   private final long pauseMillisMax;
   private final Runnable afterWork;
   private final AtomicBoolean isGoingToSleep = new AtomicBoolean();
+  private volatile boolean hasChannels;
   private int checks;
+  private int busyRounds;
   private long pauseMillis;
 
   /// @param afterWork runs after each round that did something: wakes who may go on now
@@ -51,9 +72,12 @@ final class WakeableIdle implements IdleStrategy, AutoCloseable {
   }
 
   /// Wakes the thread when something can be read from the channel, until that is closed.
-  void watch(SelectableChannel channel) throws ClosedChannelException {
-    channel.register(selector, SelectionKey.OP_READ);
+  Readiness watch(SelectableChannel channel) throws ClosedChannelException {
+    Readiness readiness = new Readiness();
+    channel.register(selector, SelectionKey.OP_READ, readiness);
+    hasChannels = true;
     selector.wakeup();
+    return readiness;
   }
 
   /// Cheap when the thread is awake.
@@ -68,6 +92,9 @@ final class WakeableIdle implements IdleStrategy, AutoCloseable {
     if (workCount > 0) {
       reset();
       afterWork.run();
+      if (hasChannels && ++busyRounds >= BUSY_ROUNDS_PER_SELECT) {
+        select(0);
+      }
     } else {
       idle();
     }
@@ -81,20 +108,29 @@ final class WakeableIdle implements IdleStrategy, AutoCloseable {
     } else if (!isGoingToSleep.get()) {
       isGoingToSleep.set(true);
     } else {
-      sleep();
+      select(pauseMillis);
+      pauseMillis = Math.min(2 * pauseMillis, pauseMillisMax);
     }
   }
 
-  private void sleep() {
+  private void select(long timeoutMillis) {
+    busyRounds = 0;
     try {
-      selector.select(_ -> {}, pauseMillis);
-      pauseMillis = Math.min(2 * pauseMillis, pauseMillisMax);
+      if (timeoutMillis == 0) {
+        selector.selectNow(WakeableIdle::markReadable);
+      } else {
+        selector.select(WakeableIdle::markReadable, timeoutMillis);
+      }
     } catch (ClosedSelectorException _) {
       // The thread is about to end.
       Thread.onSpinWait();
     } catch (IOException e) {
       throw new UncheckedIOException("the transport's thread cannot sleep", e);
     }
+  }
+
+  private static void markReadable(SelectionKey key) {
+    ((Readiness) key.attachment()).isReadable = true;
   }
 
   @Override

@@ -3,7 +3,7 @@ package io.floe.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.aeron.ExclusivePublication;
-import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -28,17 +28,8 @@ class MediaPlaneTest {
           }
         };
     try (Station b = Station.start(2)) {
-      try (MediaPlane plane =
-          MediaPlane.launch(
-              Station.settings(1, 1).build(),
-              directory.resolve("driver"),
-              Station.ANY,
-              (_, _) -> {},
-              _ -> {},
-              onDriverWork,
-              () -> {},
-              _ -> {})) {
-        ExclusivePublication control = connect(plane, b);
+      try (MediaPlane plane = launch(directory, onDriverWork)) {
+        ExclusivePublication control = connect(plane, b.transport.address(), Lane.CONTROL);
         // Too short for a frame, so b counts it as refused.
         UnsafeBuffer bytes = new UnsafeBuffer(new byte[3]);
         mustStall.set(true);
@@ -54,10 +45,23 @@ class MediaPlaneTest {
     }
   }
 
-  private static ExclusivePublication connect(MediaPlane plane, Station to) {
+  static MediaPlane launch(Path directory, Runnable onDriverWork) {
+    return MediaPlane.launch(
+        Station.settings(1, 1).build(),
+        directory.resolve("driver"),
+        Station.ANY,
+        (_, _) -> {},
+        _ -> {},
+        onDriverWork,
+        () -> {},
+        new UdpCounters(),
+        () -> {},
+        _ -> {});
+  }
+
+  static ExclusivePublication connect(MediaPlane plane, DataAddress to, int lane) {
     long registration =
-        plane.addPublication(
-            InetAddress.ofLiteral("127.0.0.1"), to.transport.address().port(), Lane.CONTROL);
+        plane.addPublication(new InetSocketAddress(to.host(), to.port()), lane, 1 << 20);
     Station.await(
         "the connection",
         () -> {

@@ -44,7 +44,7 @@ final class TransportBenchmark implements TransportListener {
     }
     int seconds = arguments.length > 3 ? Integer.parseInt(arguments[3]) : 3;
     String idleMicros = arguments.length > 4 ? arguments[4] : "1000";
-    String windowKib = arguments.length > 5 ? arguments[5] : "256";
+    String windowKib = arguments.length > 5 ? arguments[5] : "2048";
     System.out.printf(
         "%-12s %6s %8s %9s %10s %9s %6s %6s %7s%n",
         "mode", "mtu", "bytes", "MiB/s", "messages/s", "cpu s/GiB", "NAKs", "idle%", "RTT us");

@@ -14,6 +14,12 @@ public record TransportMetrics(Supplier<TransportStatistics> transport) implemen
     TransportStatistics statistics = transport.get();
     statistics.peers().forEach((node, peer) -> report(node.toString(), peer, sink));
     sink.value(Metric.TRANSPORT_RETRANSMITS_TOTAL, (double) statistics.retransmits());
+    TransportStatistics.Network network = statistics.network();
+    sink.value(Metric.TRANSPORT_SENT_DATAGRAMS_TOTAL, (double) network.datagramsSent());
+    sink.value(Metric.TRANSPORT_SEND_CALLS_TOTAL, (double) network.sendCalls());
+    sink.value(Metric.TRANSPORT_UDP_OFFLOAD, network.sendRefusal() == null ? 1 : 0, "send");
+    sink.value(Metric.TRANSPORT_UDP_OFFLOAD, network.receiveRefusal() == null ? 1 : 0, "receive");
+    sink.value(Metric.TRANSPORT_SHARED_MEMORY_BYTES, (double) statistics.sharedMemoryBytes());
   }
 
   private static void report(String node, TransportStatistics.Peer peer, MetricSink sink) {

@@ -13,6 +13,7 @@ import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.HealthMetrics;
+import io.floe.actors.metrics.NetworkFindings;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.metrics.StoreMetrics;
 import io.floe.actors.metrics.TrafficMetrics;
@@ -256,6 +257,7 @@ final class NodeComponents {
     metrics.register(traffic);
     metrics.register(replicationMetrics);
     metrics.register(new TransportMetrics(plane::statistics));
+    findings.register(new NetworkFindings(plane::statistics));
     StoreMetrics store = new StoreMetrics(parts.store(), log::metadata);
     metrics.register(store);
     metrics.refreshInBackground("store", store::refresh);

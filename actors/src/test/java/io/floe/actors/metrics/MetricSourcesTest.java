@@ -100,9 +100,25 @@ class MetricSourcesTest {
 
   /// `NetworkFaultsTest` shows that the transport counts retransmissions.
   @Test
-  void reportsRetransmissions() {
-    TransportStatistics statistics = new TransportStatistics(Map.of(), 1, 2, 3, 4, 5, 6, 7);
+  void reportsTheTransport() {
+    TransportStatistics.Network network =
+        new TransportStatistics.Network(8, 9, "no", null, true, 1, 1);
+    TransportStatistics statistics =
+        new TransportStatistics(Map.of(), 1, 2, 3, 4, 5, 6, 7, network, 10);
     assertThat(values(new TransportMetrics(() -> statistics)))
-        .isEqualTo(Map.of("TRANSPORT_RETRANSMITS_TOTAL[]", 3.0));
+        .isEqualTo(
+            Map.of(
+                "TRANSPORT_RETRANSMITS_TOTAL[]",
+                3.0,
+                "TRANSPORT_SENT_DATAGRAMS_TOTAL[]",
+                8.0,
+                "TRANSPORT_SEND_CALLS_TOTAL[]",
+                9.0,
+                "TRANSPORT_UDP_OFFLOAD[send]",
+                0.0,
+                "TRANSPORT_UDP_OFFLOAD[receive]",
+                1.0,
+                "TRANSPORT_SHARED_MEMORY_BYTES[]",
+                10.0));
   }
 }

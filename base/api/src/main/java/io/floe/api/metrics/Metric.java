@@ -95,6 +95,11 @@ public enum Metric {
   PEER_RTT_SECONDS(Type.GAUGE, "Latest round-trip time to the peer.", "peer"),
   PEER_SENT_BYTES_TOTAL(Type.COUNTER, "Bytes of the messages sent to the peer.", "peer", "lane"),
   TRANSPORT_RETRANSMITS_TOTAL(Type.COUNTER, "Retransmissions after packet loss."),
+  TRANSPORT_SENT_DATAGRAMS_TOTAL(Type.COUNTER, "Datagrams with messages that were sent."),
+  TRANSPORT_SEND_CALLS_TOTAL(Type.COUNTER, "System calls that sent those datagrams."),
+  TRANSPORT_UDP_OFFLOAD(
+      Type.GAUGE, "1 if the kernel handles many datagrams per system call, else 0.", "direction"),
+  TRANSPORT_SHARED_MEMORY_BYTES(Type.GAUGE, "Shared memory of the replication buffers."),
 
   // Metadata
   METADATA_IS_LEADER(Type.GAUGE, "1 if this node leads the metadata quorum, else 0."),

@@ -1,0 +1,123 @@
+package io.floe.transport;
+
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.media.SendChannelEndpoint;
+import io.aeron.driver.media.UdpChannel;
+import io.aeron.protocol.DataHeaderFlyweight;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.status.AtomicCounter;
+import org.jspecify.annotations.Nullable;
+
+/// The driver's socket to one peer. The driver hands it blocks of up to 64 KiB, which [BlockSender]
+/// cuts into datagrams.
+///
+/// Thread-safety: the driver's thread, except where stated.
+final class SendEndpoint extends SendChannelEndpoint {
+  private final UdpEndpoints owner;
+  private final NanoClock clock;
+  private final Blocks blocks = new Blocks();
+  private final TailProbe[] probes = new TailProbe[Lane.COUNT];
+  private WakeableIdle.Readiness readiness = new WakeableIdle.Readiness();
+  private volatile @Nullable BlockSender sender;
+
+  SendEndpoint(
+      UdpChannel channel, AtomicCounter status, MediaDriver.Context context, UdpEndpoints owner) {
+    super(channel, status, context);
+    this.owner = owner;
+    this.clock = context.senderCachedNanoClock();
+    for (int lane = 0; lane < Lane.COUNT; lane++) {
+      probes[lane] = new TailProbe(lane);
+    }
+  }
+
+  @Override
+  public void openChannel() {
+    super.openChannel();
+    UdpSocket socket = UdpSocket.of(sendDatagramChannel);
+    blocks.socket = socket;
+    String unavailable =
+        socket == null
+            ? UdpEndpoints.NO_NATIVE_CALLS
+            : socket.canSegment() ? null : "the kernel lacks UDP_SEGMENT (Linux 4.18)";
+    int datagramBytesMax = Datagrams.bytesMax(owner.settings(), udpChannel().remoteData());
+    sender = new BlockSender(blocks, datagramBytesMax, unavailable, owner.counters());
+    readiness = owner.watch(this);
+    owner.add(this);
+  }
+
+  /// Why each datagram takes a system call; null if it does not. Any thread.
+  @Nullable String refusal() {
+    BlockSender open = sender;
+    return open == null ? null : open.refusal();
+  }
+
+  @Override
+  public int send(ByteBuffer buffer) {
+    int length = buffer.remaining();
+    UnsafeBuffer block = blocks.wrap(buffer);
+    BlockSender open = sender;
+    if (open == null || !Datagrams.isBlock(block)) {
+      return super.send(buffer);
+    }
+    int lane = Lane.of(Datagrams.field(block, DataHeaderFlyweight.STREAM_ID_FIELD_OFFSET));
+    long nowNanos = clock.nanoTime();
+    if (!open.send(lane, block, nowNanos)) {
+      return 0;
+    }
+    if (lane != Lane.CONTROL) {
+      probes[lane].onSent(block, nowNanos);
+    }
+    return length;
+  }
+
+  void sendDueProbes(long nowNanos) {
+    for (TailProbe probe : probes) {
+      if (probe.isDue(nowNanos)) {
+        super.send(probe.take());
+      }
+    }
+  }
+
+  /// Status messages and NAKs.
+  @Override
+  public @Nullable InetSocketAddress receive(ByteBuffer packet) {
+    return readiness.isReadable() ? readiness.after(super.receive(packet)) : null;
+  }
+
+  @Override
+  public void close() {
+    owner.remove(this);
+    super.close();
+  }
+
+  /// Sends parts of the driver's current buffer, which is a mapped term, without copying them.
+  private final class Blocks implements BlockSender.Socket {
+    private final UnsafeBuffer view = new UnsafeBuffer();
+    private ByteBuffer buffer = ByteBuffer.allocate(0);
+    private int start;
+    private @Nullable UdpSocket socket;
+
+    UnsafeBuffer wrap(ByteBuffer current) {
+      buffer = current;
+      start = current.position();
+      view.wrap(current, start, current.remaining());
+      return view;
+    }
+
+    @Override
+    public boolean sendOne(int at, int length) {
+      return SendEndpoint.super.send(buffer.limit(start + at + length).position(start + at))
+          == length;
+    }
+
+    @Override
+    public int sendSegments(int at, int length, int segmentBytes) {
+      return socket == null
+          ? -UdpSocket.EOPNOTSUPP
+          : socket.sendSegments(view.addressOffset() + at, length, segmentBytes);
+    }
+  }
+}
