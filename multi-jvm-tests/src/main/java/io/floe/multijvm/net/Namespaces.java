@@ -271,6 +271,13 @@ final class Namespaces implements Network {
 
   @Override
   public void close() throws IOException {
+    // After a signal, the registry's shutdown hook deletes the same namespaces.
+    synchronized (RunRegistry.current()) {
+      deleteAll();
+    }
+  }
+
+  private void deleteAll() throws IOException {
     @Nullable IOException failure = null;
     for (int node : new TreeSet<>(dropping.keySet())) {
       if (node == CLIENTS) {

@@ -19,6 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Node 1 sends to a sink on node 2 by TCP, and the kernel's counters show what the links did.
@@ -131,6 +132,7 @@ final class EthernetMultiJvmTest {
   }
 
   @Test
+  @Tag("full")
   void delayLengthensARoundTrip() throws IOException {
     Duration delay = Duration.ofMillis(200);
     try {

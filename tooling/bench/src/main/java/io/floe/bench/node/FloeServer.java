@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 final class FloeServer implements Server {
   static final String NAME = "Floe";
   static final String FLAGS = "-Xms1g -Xmx1g -XX:+UseG1GC";
-  private static final Duration START_LIMIT = Duration.ofSeconds(60);
+  private static final Duration START_LIMIT = Duration.ofMinutes(3);
   private static final int STOP_SECONDS = 15;
 
   private final List<NodeProcess> processes = new ArrayList<>();

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class KafkaServer implements Server {
   static final String NAME = "Kafka";
   static final List<String> HEAP_FLAGS = List.of("-Xms1g", "-Xmx1g");
-  private static final Duration START_LIMIT = Duration.ofSeconds(60);
+  private static final Duration START_LIMIT = Duration.ofMinutes(3);
   private static final Duration FORMAT_LIMIT = Duration.ofSeconds(60);
   private static final int STOP_SECONDS = 30;
   private static final int POLL_MILLIS = 5;

@@ -35,9 +35,16 @@ final class ServerLinks implements AutoCloseable {
 
   /// @param nodes of each system
   static ServerLinks open(int nodes) throws IOException {
-    return nodes == 1
-        ? new ServerLinks(Networks.loopback(), null, nodes, "loopback")
-        : on(Networks.open(), nodes);
+    if (nodes == 1) {
+      return new ServerLinks(Networks.loopback(), null, nodes, "loopback");
+    }
+    Network network;
+    try {
+      network = Networks.open();
+    } catch (IOException e) {
+      return loopbackAfter(e, nodes);
+    }
+    return on(network, nodes);
   }
 
   /// Takes the network over.
@@ -53,12 +60,13 @@ final class ServerLinks implements AutoCloseable {
               .formatted(Ethernet.MTU, ethernet.congestionControl()));
     } catch (IOException e) {
       network.close();
-      return new ServerLinks(
-          Networks.loopback(),
-          null,
-          nodes,
-          "loopback instead of Ethernet, so the cluster's targets do not apply: " + e.getMessage());
+      return loopbackAfter(e, nodes);
     }
+  }
+
+  private static ServerLinks loopbackAfter(IOException cause, int nodes) {
+    String why = "loopback instead of Ethernet, so no target applies: " + cause.getMessage();
+    return new ServerLinks(Networks.loopback(), null, nodes, why);
   }
 
   boolean isEthernet() {
