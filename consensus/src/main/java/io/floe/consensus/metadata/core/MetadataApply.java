@@ -297,7 +297,7 @@ final class MetadataApply {
     TopicRecord topic = topic(draft, item.partition().topic(), item);
     PartitionRecord partition = partition(topic, item.partition(), item);
     SegmentRecord last = lastUnsealed(partition, item.segment(), item);
-    SegmentRecord next = item.next();
+    SegmentRecord next = SharedIds.successor(last, item.next());
     long endOffset = item.sealed().endOffset();
     allocateSegment(draft, next, last);
     check(endOffset >= last.baseOffset(), CHAIN, item);
@@ -308,7 +308,7 @@ final class MetadataApply {
     if (endOffset == last.baseOffset()) {
       chain = partition.chain().with(lastIndex, next);
     } else {
-      SegmentRecord sealed = last.withState(item.sealed());
+      SegmentRecord sealed = last.withState(SharedIds.sealed(last, item.sealed()));
       draft.count(sealed, 1);
       chain = partition.chain().with(lastIndex, sealed).plus(next);
     }

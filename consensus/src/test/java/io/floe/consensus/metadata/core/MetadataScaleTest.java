@@ -10,6 +10,7 @@ import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -65,6 +66,36 @@ class MetadataScaleTest {
     System.out.printf("metadata: %,d bytes a segment when restored%n", bytesEach);
     assertThat(List.copyOf(restored.topics())).isEqualTo(List.copyOf(state.topics()));
     assertThat(bytesEach).isLessThan(300);
+  }
+
+  @Test
+  void aRollKeepsTheIdsOfThePreviousSegmentInsteadOfTheirDecodedCopies() {
+    MetadataState state = MetadataFixture.ofNodes(3).state;
+    state = run(state, new MetadataCommand.CreateTopic(topicId(1), "topic", 1, 3, new TreeMap<>()));
+    PartitionId id = new PartitionId(topicId(1), 0);
+    SegmentRecord first = Objects.requireNonNull(state.partition(id)).last();
+    var item =
+        new SealAndOpenItem(
+            id,
+            first.id(),
+            0,
+            100,
+            7,
+            false,
+            first.replicas(),
+            true,
+            first.writer(),
+            first.replicas().reversed(),
+            2);
+    byte[] entry = CommandCodec.encode(new MetadataCommand.SealAndOpen(List.of(item)));
+
+    PartitionRecord rolled =
+        Objects.requireNonNull(run(state, CommandCodec.decode(entry)).partition(id));
+
+    assertThat(rolled.chain().getFirst().holders()).isSameAs(first.replicas());
+    assertThat(rolled.last().writer()).isSameAs(first.writer());
+    assertThat(rolled.last().replicas()).isEqualTo(first.replicas().reversed());
+    assertThat(rolled.last().replicas().getFirst()).isSameAs(first.replicas().getLast());
   }
 
   private static MetadataState sealed(MetadataState state, PartitionId id, long digest) {

@@ -13,10 +13,12 @@ import io.floe.consensus.raft.core.Snapshot;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
 import java.lang.ref.Reference;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
@@ -66,12 +68,15 @@ public record MetadataSize(int segments, int snapshotBytes, long heapBytes) {
     return restored.state();
   }
 
-  /// Sizes and digests are random, so that the snapshot compresses no better than a real one.
+  /// Sizes, digests and the order of followers are random, so that the snapshot compresses no
+  /// better than a real one.
   private static MetadataState rollAll(MetadataState before, Random random) {
     MetadataState state = before;
     for (TopicRecord topic : before.topics()) {
       for (PartitionRecord partition : topic.partitions()) {
         SegmentRecord last = partition.last();
+        List<ReplicaId> next = new ArrayList<>(last.replicas());
+        Collections.shuffle(next.subList(1, next.size()), random);
         var item =
             new SealAndOpenItem(
                 new PartitionId(topic.id(), partition.index()),
@@ -83,7 +88,7 @@ public record MetadataSize(int segments, int snapshotBytes, long heapBytes) {
                 last.replicas(),
                 true,
                 last.writer(),
-                last.replicas(),
+                next,
                 last.ackQuorum());
         state = apply(state, new MetadataCommand.SealAndOpen(List.of(item)));
       }
