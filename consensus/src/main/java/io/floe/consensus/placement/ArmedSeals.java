@@ -1,7 +1,9 @@
 package io.floe.consensus.placement;
 
+import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.MetadataState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,7 @@ import java.util.function.Predicate;
 public final class ArmedSeals {
   private final NodeId self;
   private final SealTriggers.Settings settings;
+  private final SealCandidates candidates;
   private final Map<SegmentId, Armed> armed = new TreeMap<>();
 
   /// Whom the others hear. What they said of an earlier seal says nothing of a later one.
@@ -41,9 +44,17 @@ public final class ArmedSeals {
   public ArmedSeals(NodeId self, SealTriggers.Settings settings) {
     this.self = self;
     this.settings = settings;
+    candidates = new SealCandidates(self);
   }
 
-  /// Plans anew. O(partitions).
+  /// Follows a metadata entry, which spares the next plan a scan of all partitions.
+  ///
+  /// @param state the metadata after the entry
+  public void applied(MetadataState state, List<MetadataEvent> events) {
+    candidates.applied(state, events);
+  }
+
+  /// Plans anew. O(partitions) if a node or its liveness has changed; see [SealCandidates].
   ///
   /// @param isSealing segments whose seal this node is working on
   /// @param damagedHere unsealed segments whose replica on this node is damaged
@@ -54,7 +65,13 @@ public final class ArmedSeals {
       long nowNanos) {
     Set<SegmentId> wanted = new TreeSet<>();
     for (SealTrigger trigger :
-        SealTriggers.plan(livenessView, self, settings, isSealing, damagedHere)) {
+        SealTriggers.plan(
+            candidates.find(livenessView, damagedHere),
+            livenessView,
+            self,
+            settings,
+            isSealing,
+            damagedHere)) {
       if (isSealing.test(trigger.segment())) {
         continue;
       }

@@ -14,8 +14,12 @@ import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +44,18 @@ final class BalancePlanner {
   private final TreeMap<NodeId, List<Led>> led = new TreeMap<>();
   private final TreeMap<TopicId, TreeMap<NodeId, Integer>> topicLeaders = new TreeMap<>();
 
+  /// The partitions for which a move of a replica was tried. Each gets one at most.
+  private final Set<PartitionId> tried = new HashSet<>();
+
+  /// By node, the segments that it follows and that may move, in the order of [#led].
+  private final Map<NodeId, List<Led>> followed = new HashMap<>();
+
+  /// Those of them that may move to a rack. With racks of unequal size most pairs of nodes have
+  /// none, and a search for each pair would take minutes in a large cluster.
+  private final Map<Exchange, List<Led>> exchangeable = new HashMap<>();
+
+  private record Exchange(NodeId from, String toRack) {}
+
   /// A partition whose open segment a live node writes.
   ///
   /// @param isPinned whether its writer stays unless its node drains: the partition is internal or
@@ -58,6 +74,9 @@ final class BalancePlanner {
       copies.put(node.id(), metadata.load(node.id()).openCopies());
       led.put(node.id(), new ArrayList<>());
     }
+  }
+
+  private void indexPartitions() {
     for (TopicRecord topic : metadata.topics()) {
       TreeMap<NodeId, Integer> ofTopic = new TreeMap<>();
       topicLeaders.put(topic.id(), ofTopic);
@@ -81,8 +100,26 @@ final class BalancePlanner {
     }
   }
 
+  private void indexFollowers() {
+    for (List<Led> ofWriter : led.values()) {
+      for (Led segment : ofWriter) {
+        for (ReplicaId replica : segment.last.replicas()) {
+          if (segment.assignment.isAutomatic()
+              && !segment.last.writer().node().equals(replica.node())) {
+            followed.computeIfAbsent(replica.node(), _ -> new ArrayList<>()).add(segment);
+          }
+        }
+      }
+    }
+  }
+
   BalancePlan plan() {
     SortedMap<NodeId, Integer> before = new TreeMap<>(leaders);
+    boolean isEven = takers.size() <= 1 || (isEven(leaders) && isEven(copies));
+    if (isEven && metadata.nodes().stream().noneMatch(NodeRecord::isDraining)) {
+      return new BalancePlan(moves, before, leaders);
+    }
+    indexPartitions();
     drain();
     if (takers.size() > 1) {
       balanceLeaders();
@@ -114,6 +151,10 @@ final class BalancePlanner {
     return (int) Math.max(settings.differenceMin(), share);
   }
 
+  private boolean isEven(Map<NodeId, Integer> counts) {
+    return difference(counts) <= threshold(counts);
+  }
+
   private int difference(Map<NodeId, Integer> counts) {
     int least = Integer.MAX_VALUE;
     int most = 0;
@@ -125,10 +166,10 @@ final class BalancePlanner {
   }
 
   private void balanceLeaders() {
-    int threshold = threshold(leaders);
-    if (difference(leaders) <= threshold) {
+    if (isEven(leaders)) {
       return;
     }
+    int threshold = threshold(leaders);
     while (moves.size() < settings.movesMax()
         && difference(leaders) > Math.max(1, threshold / 2)
         && moveOneLeader()) {}
@@ -212,10 +253,11 @@ final class BalancePlanner {
   }
 
   private void balanceCopies() {
-    int threshold = threshold(copies);
-    if (difference(copies) <= threshold) {
+    if (isEven(copies)) {
       return;
     }
+    int threshold = threshold(copies);
+    indexFollowers();
     while (moves.size() < settings.movesMax()
         && difference(copies) > Math.max(1, threshold / 2)
         && moveOneCopy()) {}
@@ -238,17 +280,20 @@ final class BalancePlanner {
   }
 
   /// A segment of another writer that is on the one node and not on the other, and whose racks are
-  /// no worse afterwards.
+  /// no worse afterwards. A node without a rack makes them no worse.
   private @Nullable Led movable(NodeId from, NodeId to) {
-    for (List<Led> ofWriter : led.values()) {
-      for (Led segment : ofWriter) {
-        if (segment.assignment.isAutomatic()
-            && !segment.last.writer().node().equals(from)
-            && isOn(segment, from)
-            && !isOn(segment, to)
-            && isNoWorse(segment, from, to)) {
-          return segment;
-        }
+    List<Led> segments = followed.getOrDefault(from, List.of());
+    String rack = Objects.requireNonNull(metadata.node(to)).rack();
+    if (rack != null) {
+      List<Led> all = segments;
+      segments =
+          exchangeable.computeIfAbsent(
+              new Exchange(from, rack),
+              _ -> all.stream().filter(segment -> isNoWorse(segment, from, to)).toList());
+    }
+    for (Led segment : segments) {
+      if (!tried.contains(segment.id) && !isOn(segment, to)) {
+        return segment;
       }
     }
     return null;
@@ -274,7 +319,7 @@ final class BalancePlanner {
   }
 
   private boolean moveCopy(Led segment, NodeId from, NodeId to) {
-    led(segment.last.writer().node()).remove(segment);
+    tried.add(segment.id);
     if (!(successors.onExchange(segment.id, from, to) instanceof NextSegment next)
         || next.replicas().stream().noneMatch(replica -> replica.node().equals(to))) {
       return false;

@@ -20,8 +20,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -44,6 +46,12 @@ final class RepairPlanner {
   private final Predicate<NodeId> isIdle;
   private final List<NodeRecord> takers;
   private final int rackCount;
+
+  /// A plan looks these up for every replica in the cluster, which the metadata's trees make slow.
+  private final Map<NodeId, NodeRecord> nodesById = new HashMap<>();
+
+  private final Set<ReplicaId> stayingStores = new HashSet<>();
+
   private final List<RepairJob> copies = new ArrayList<>();
   private final List<RepairPlan.Removal> removals = new ArrayList<>();
   private final List<RollWanted> rolls = new ArrayList<>();
@@ -88,17 +96,24 @@ final class RepairPlanner {
     this.isIdle = isIdle;
     takers = livenessView.takers();
     rackCount = RackSpread.racks(takers);
+    for (NodeRecord node : metadata.nodes()) {
+      nodesById.put(node.id(), node);
+      if (stays(livenessView, node.replica())) {
+        stayingStores.add(node.replica());
+      }
+    }
   }
 
   RepairPlan plan() {
     for (TopicRecord topic : metadata.topics()) {
+      int ackQuorum = topic.ackQuorum(metadata.takerCount());
       for (PartitionRecord partition : topic.partitions()) {
         PartitionId id = new PartitionId(topic.id(), partition.index());
         ReplicaAssignment assignment = partition.assignment();
         for (SegmentRecord segment : partition.chain()) {
           switch (segment.state()) {
             case SegmentState.Sealed sealed -> sealed(topic, id, assignment, segment, sealed);
-            case SegmentState.Open _ -> open(topic, id, assignment, segment);
+            case SegmentState.Open _ -> open(topic, ackQuorum, id, assignment, segment);
             case SegmentState.Sealing _ -> {}
           }
         }
@@ -113,7 +128,12 @@ final class RepairPlanner {
   }
 
   private List<ReplicaId> staying(List<ReplicaId> replicas) {
-    return replicas.stream().filter(replica -> stays(livenessView, replica)).toList();
+    for (int i = 0; i < replicas.size(); i++) {
+      if (!stayingStores.contains(replicas.get(i))) {
+        return replicas.stream().filter(stayingStores::contains).toList();
+      }
+    }
+    return replicas;
   }
 
   private void sealed(
@@ -127,8 +147,9 @@ final class RepairPlanner {
     boolean isSufficient = redundancy.isSufficient(sealed, staying::contains);
     if (staying.size() == sealed.replicas().size() && isSufficient) {
       // Of one that is damaged everywhere, each copy may have what the others lack.
-      boolean isSound = !sealed.damaged() && staying.stream().allMatch(livenessView::isGood);
-      if (isSound && redundancy.hasSurplus(sealed, staying::contains)) {
+      if (redundancy.hasSurplus(sealed, staying::contains)
+          && !sealed.damaged()
+          && staying.stream().allMatch(livenessView::isGood)) {
         shed(id, assignment, segment, sealed);
       } else if (!assignment.isAutomatic()) {
         moveToPreferred(id, assignment, segment, sealed);
@@ -251,9 +272,9 @@ final class RepairPlanner {
   }
 
   private List<NodeRecord> nodesOf(List<ReplicaId> replicas) {
-    List<NodeRecord> nodes = new ArrayList<>();
+    List<NodeRecord> nodes = new ArrayList<>(replicas.size());
     for (ReplicaId replica : replicas) {
-      NodeRecord node = metadata.node(replica.node());
+      NodeRecord node = nodesById.get(replica.node());
       if (node != null) {
         nodes.add(node);
       }
@@ -398,9 +419,12 @@ final class RepairPlanner {
   }
 
   private void open(
-      TopicRecord topic, PartitionId id, ReplicaAssignment assignment, SegmentRecord segment) {
+      TopicRecord topic,
+      int ackQuorum,
+      PartitionId id,
+      ReplicaAssignment assignment,
+      SegmentRecord segment) {
     int wish = topic.copies(metadata.takerCount());
-    int ackQuorum = topic.ackQuorum(metadata.takerCount());
     List<ReplicaId> staying = staying(segment.replicas());
     boolean isFull =
         staying.size() == segment.replicas().size()

@@ -5,6 +5,7 @@ import io.floe.consensus.metadata.core.MetadataCommand.BeginSeals;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.TopicId;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
@@ -17,8 +18,10 @@ import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +53,7 @@ public final class SealTriggers {
   private static final int STALLS_UNTIL_DAMAGE_IS_SEALED = 4;
 
   private final LivenessView livenessView;
+  private final List<NodeRecord> liveNodes;
   private final NodeId self;
   private final Settings settings;
   private final Predicate<SegmentId> isSealing;
@@ -78,6 +82,7 @@ public final class SealTriggers {
       Predicate<SegmentId> isSealing,
       Set<SegmentId> damagedHere) {
     this.livenessView = livenessView;
+    liveNodes = livenessView.liveNodes();
     this.self = self;
     this.settings = settings;
     this.isSealing = isSealing;
@@ -95,16 +100,27 @@ public final class SealTriggers {
       Settings settings,
       Predicate<SegmentId> isSealing,
       Set<SegmentId> damagedHere) {
+    List<PartitionId> candidates = SealCandidates.scan(livenessView, self, damagedHere);
+    return plan(candidates, livenessView, self, settings, isSealing, damagedHere);
+  }
+
+  /// Plans for the [SealCandidates], in their order.
+  static List<SealTrigger> plan(
+      Collection<PartitionId> candidates,
+      LivenessView livenessView,
+      NodeId self,
+      Settings settings,
+      Predicate<SegmentId> isSealing,
+      Set<SegmentId> damagedHere) {
     SealTriggers planner = new SealTriggers(livenessView, self, settings, isSealing, damagedHere);
-    MetadataState metadata = livenessView.metadata();
     SuccessorPlanner successors = new SuccessorPlanner(livenessView);
-    for (TopicRecord topic : metadata.topics()) {
-      boolean canGoOn = successors.isPossible(topic);
-      for (PartitionRecord partition : topic.partitions()) {
-        SegmentRecord last = partition.last();
-        if (canGoOn && planner.hasRecoveryQuorum(last)) {
-          planner.plan(new PartitionId(topic.id(), partition.index()), last);
-        }
+    Map<TopicId, Boolean> hasSuccessors = new HashMap<>();
+    for (PartitionId id : candidates) {
+      TopicRecord topic = Objects.requireNonNull(livenessView.metadata().topic(id.topic()));
+      SegmentRecord last = topic.partitions().get(id.index()).last();
+      if (hasSuccessors.computeIfAbsent(topic.id(), _ -> successors.isPossible(topic))
+          && planner.hasRecoveryQuorum(last)) {
+        planner.plan(id, last);
       }
     }
     return planner.triggers;
@@ -200,6 +216,7 @@ public final class SealTriggers {
     }
   }
 
+  /// A new reason to seal an open segment must also make it one of the [SealCandidates].
   private void open(PartitionId id, SegmentRecord last) {
     NodeId writer = last.writer().node();
     if (!livenessView.isWriterRegistered(last)) {
@@ -263,9 +280,8 @@ public final class SealTriggers {
       SealTrigger.Reason reason,
       long delayNanos,
       @Nullable NodeId except) {
-    List<NodeId> order = order(last, attempt, except);
-    int turn = order.indexOf(self);
-    if (turn >= 0 && turn < TURNS_MAX) {
+    int turn = turn(last, attempt, except);
+    if (turn < TURNS_MAX) {
       long jitter =
           turn == 0
               ? 0
@@ -274,14 +290,25 @@ public final class SealTriggers {
     }
   }
 
-  private List<NodeId> order(SegmentRecord last, long attempt, @Nullable NodeId except) {
-    List<NodeRecord> nodes = new ArrayList<>(livenessView.liveNodes());
-    nodes.removeIf(node -> node.id().equals(except));
-    nodes.sort(
+  /// This node's place in the order, or [#TURNS_MAX] if it has no turn. It counts the nodes that
+  /// come first: sorting a large cluster for each segment would delay the failover.
+  private int turn(SegmentRecord last, long attempt, @Nullable NodeId except) {
+    NodeRecord own = livenessView.metadata().node(self);
+    if (own == null || !livenessView.isLive(self) || self.equals(except)) {
+      return TURNS_MAX;
+    }
+    Comparator<NodeRecord> order =
         Comparator.<NodeRecord, Boolean>comparing(node -> !holds(last, node))
             .thenComparingLong(node -> Draw.of(last.id().value() * 31 + attempt, node.id().value()))
-            .thenComparing(NodeRecord::id));
-    return nodes.stream().map(NodeRecord::id).toList();
+            .thenComparing(NodeRecord::id);
+    int turn = 0;
+    for (int i = 0; i < liveNodes.size() && turn < TURNS_MAX; i++) {
+      NodeRecord node = liveNodes.get(i);
+      if (!node.id().equals(except) && order.compare(node, own) < 0) {
+        turn++;
+      }
+    }
+    return turn;
   }
 
   private static boolean holds(SegmentRecord segment, NodeRecord node) {

@@ -6,6 +6,7 @@ import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.CreateTopic;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpen;
+import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataInvariants;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.Refusal;
@@ -27,6 +28,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster's metadata in a test of planners, with who is believed live.
@@ -43,6 +45,9 @@ public final class PlacementCluster {
 
   /// Live nodes that say nothing of themselves.
   public final TreeSet<NodeId> silent = new TreeSet<>();
+
+  /// Hears the state after each entry, and the entry's events.
+  BiConsumer<MetadataState, List<MetadataEvent>> onEntry = (_, _) -> {};
 
   /// Nodes 0 to `nodes - 1`, all live, without racks.
   public static PlacementCluster of(int nodes) {
@@ -105,6 +110,7 @@ public final class PlacementCluster {
               state = MetadataMachine.apply(before, event);
               MetadataInvariants.checkStep(before, state);
             });
+    onEntry.accept(state, accepted.events());
   }
 
   /// Null when it was applied.

@@ -12,9 +12,12 @@ import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
+import java.util.Objects;
 
 /// Where the first segments of new partitions go: a function of the state and the command alone.
 ///
@@ -73,8 +76,8 @@ final class Placement {
     private final List<NodeRecord> writers;
     private final int replicas;
 
-    /// Leaders and copies of each node of the pool: in this topic, in all.
-    private final TreeMap<NodeId, int[]> counts = new TreeMap<>();
+    /// Leaders and copies of each node of the pool: in this topic, in all. Never iterated.
+    private final Map<NodeId, int[]> counts = new HashMap<>();
 
     Spread(TopicRecord topic) {
       ackQuorum = topic.ackQuorum(state.takerCount());
@@ -127,22 +130,17 @@ final class Placement {
     }
 
     private int[] counts(NodeRecord node) {
-      return counts.getOrDefault(node.id(), new int[4]);
+      return Objects.requireNonNull(counts.get(node.id()));
     }
 
     List<SegmentRecord> place(int count) {
-      Comparator<NodeRecord> byLeaders =
-          Comparator.<NodeRecord>comparingInt(node -> counts(node)[0])
-              .thenComparingInt(node -> counts(node)[2])
-              .thenComparing(NodeRecord::id);
       List<SegmentRecord> segments = new ArrayList<>(count);
       for (int i = 0; i < count; i++) {
         ReplicaAssignment assignment =
             placing.assigned().isEmpty()
                 ? ReplicaAssignment.AUTOMATIC
                 : ReplicaAssignment.of(placing.assigned().get(i));
-        Comparator<NodeRecord> byRank = Comparator.comparingInt(node -> assignment.rank(node.id()));
-        NodeRecord writer = writers.stream().min(byRank.thenComparing(byLeaders)).orElseThrow();
+        NodeRecord writer = Collections.min(writers, byLeaders(assignment));
         List<NodeRecord> chosen =
             RackSpread.around(
                 writer,
@@ -161,13 +159,37 @@ final class Placement {
       return segments;
     }
 
+    /// Both comparators run for every node and new partition, on the thread that also sends Raft's
+    /// heartbeats. Chains of `thenComparing` take several times as long.
+    private Comparator<NodeRecord> byLeaders(ReplicaAssignment assignment) {
+      return (one, other) -> {
+        int order = Integer.compare(assignment.rank(one.id()), assignment.rank(other.id()));
+        if (order == 0) {
+          order = compareCounts(one, other, 0, 2);
+        }
+        return order != 0 ? order : one.id().compareTo(other.id());
+      };
+    }
+
+    private int compareCounts(NodeRecord one, NodeRecord other, int inTopic, int inAll) {
+      int[] ofOne = counts(one);
+      int[] ofOther = counts(other);
+      int order = Integer.compare(ofOne[inTopic], ofOther[inTopic]);
+      return order != 0 ? order : Integer.compare(ofOne[inAll], ofOther[inAll]);
+    }
+
     /// Among equals the one that is drawn, another one for each segment: or whoever follows a node
     /// would get all its leaders when it dies.
     private Comparator<NodeRecord> byReplicas(long segment) {
-      return Comparator.<NodeRecord>comparingInt(node -> counts(node)[1])
-          .thenComparingInt(node -> counts(node)[3])
-          .thenComparingLong(node -> Draw.of(segment, node.id().value()))
-          .thenComparing(NodeRecord::id);
+      return (one, other) -> {
+        int order = compareCounts(one, other, 1, 3);
+        if (order == 0) {
+          order =
+              Long.compare(
+                  Draw.of(segment, one.id().value()), Draw.of(segment, other.id().value()));
+        }
+        return order != 0 ? order : one.id().compareTo(other.id());
+      };
     }
   }
 }

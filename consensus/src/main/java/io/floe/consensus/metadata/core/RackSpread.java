@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the nodes of a replica set so that as few copies as can be share a rack. A node without
@@ -80,13 +79,14 @@ public final class RackSpread {
 
   /// How many racks the nodes are in.
   public static int racks(Collection<NodeRecord> nodes) {
-    TreeSet<String> racks = new TreeSet<>();
+    // A list, since there are few racks and a repair plan asks this of every segment.
+    List<String> racks = new ArrayList<>(nodes.size());
     int withoutRack = 0;
     for (NodeRecord node : nodes) {
       String rack = node.rack();
       if (rack == null) {
         withoutRack++;
-      } else {
+      } else if (!racks.contains(rack)) {
         racks.add(rack);
       }
     }
