@@ -19,7 +19,7 @@ import java.util.concurrent.RejectedExecutionException;
 /// Thread-safety: an instance belongs to the thread that got it. Source: ADR 37.
 public final class InlineTasks {
   /// Several times the cost of a hand-off, and less than a client notices.
-  public static final long BUDGET_NANOS = 200_000;
+  static final long BUDGET_NANOS = 200_000;
 
   private static final ThreadLocal<InlineTasks> OF_THREAD = new ThreadLocal<>();
 

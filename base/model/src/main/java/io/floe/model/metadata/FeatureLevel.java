@@ -43,6 +43,7 @@ public enum FeatureLevel {
       "The cluster stores broker settings and topic defaults. The floe.topic-defaults of the nodes'"
           + " configuration take effect, also on existing topics.",
       "A damaged replica no longer blocks a partition that has no spare node.",
+      "Small replication messages to the same node are sent together.",
       "Replication can be throttled, and a quota can limit request time.");
 
   /// The highest level that this release supports.
