@@ -31,6 +31,7 @@ public final class FailoverBenchmark {
   private static final int SATURATION_SECONDS = 1800;
 
   private static final String WAIT = "longest wait, s";
+  private static final String STEADY_WAIT = "longest wait before the fault, s";
   private static final String OTHER_WAIT = "longest wait in the other nodes' partitions, s";
   private static final String NEW_PRODUCER = "until a new producer has written everywhere, s";
   private static final String STOP_WAIT = "longest wait while a node stops, s";
@@ -152,7 +153,7 @@ public final class FailoverBenchmark {
     topic.delete(cluster.bootstrap());
   }
 
-  /// A producer under load that has written to every partition, and has recorded no wait yet.
+  /// A producer that has written to every partition, and has then been under load for a time.
   private static TimedProducer steadyProducer(
       FailoverCluster cluster, FailoverTopic topic, int seconds) throws InterruptedException {
     TimedProducer producer =
@@ -160,10 +161,10 @@ public final class FailoverBenchmark {
     try {
       producer.sendToEach(topic.all(), System.nanoTime());
       producer.awaitAcknowledged(LIMIT);
+      var _ = producer.takeLongestSeconds(topic.all());
       producer.startLoad();
       Thread.sleep(Duration.ofSeconds(seconds));
       producer.awaitAcknowledged(LIMIT);
-      var _ = producer.takeLongestSeconds(topic.all());
       return producer;
     } catch (RuntimeException | InterruptedException e) {
       producer.close();
@@ -214,7 +215,9 @@ public final class FailoverBenchmark {
                 "%s, round %d: node %d; node %d leads the metadata"
                     .formatted(scenario, i + 1, victim, metadataLeader));
         OtherLoad others = OtherLoad.begin();
-        isDead = fault.measure(new Round(scenario.title, cluster, topic, producer, victim, led));
+        Round round = new Round(scenario.title, cluster, topic, producer, victim, led);
+        var _ = recordWait(round, STEADY_WAIT);
+        isDead = fault.measure(round);
         log.add(scenario.title, Series.OTHERS, "CPU % of a core", others.percentSinceBegin());
       }
       topic.delete(cluster.address(FailoverCluster.next(victim)));
