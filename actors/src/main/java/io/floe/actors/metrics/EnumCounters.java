@@ -32,6 +32,10 @@ final class EnumCounters<E extends Enum<E>> {
     Objects.requireNonNull(counters.get(key)).add(count);
   }
 
+  long get(E key) {
+    return Objects.requireNonNull(counters.get(key)).sum();
+  }
+
   void report(Metric metric, MetricSink sink) {
     counters.forEach(
         (key, count) ->

@@ -63,6 +63,11 @@ public final class TrafficMetrics implements MetricSource {
     return Objects.requireNonNullElse(topics.get(id), deleted);
   }
 
+  /// The appends that were refused for this reason since the node started.
+  public long refused(AppendResult.Reason reason) {
+    return refusals.get(reason);
+  }
+
   @Override
   public void collect(MetricSink sink) {
     for (Counts topic : counts()) {

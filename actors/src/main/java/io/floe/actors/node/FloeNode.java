@@ -309,6 +309,7 @@ public final class FloeNode implements AutoCloseable {
         SeedProbe.start(system, settings.seeds(), tls, ready);
       }
       service = ready.get(startTimeout.toMillis(), TimeUnit.MILLISECONDS);
+      StopNotices.serve(Objects.requireNonNull(plane.get()));
       if (tls != null) {
         service.metrics().register(tls.metrics());
       }
@@ -533,6 +534,10 @@ public final class FloeNode implements AutoCloseable {
   void handOverPartitions() {
     if (isClosed.get() || failed.isDone()) {
       return;
+    }
+    DataPlane running = plane.get();
+    if (running != null) {
+      StopNotices.send(running, nodeId(), service.log().metadata());
     }
     CountDownLatch done = new CountDownLatch(1);
     Duration timeout = drainTimeout.dividedBy(2);

@@ -32,7 +32,7 @@ final class NodeShutdown {
   /// A step of the shutdown. `done` is counted down after the last step of each request.
   sealed interface Step extends NodeGuardian.Command {}
 
-  /// Hands partitions over until none is left that another node can take, or until the deadline.
+  /// Hands partitions over until [HandOverProgress] says that the listeners may close.
   record HandOverPartitions(long deadlineNanos, CountDownLatch done) implements Step {}
 
   /// Stops accepting appends, waits for those in flight, and transfers metadata leadership.
@@ -50,6 +50,7 @@ final class NodeShutdown {
   private final ActorContext<NodeGuardian.Command> context;
   private final ActorRef<MetadataProtocol> metadataLog;
   private final Map<PartitionId, SegmentId> rollsRequested = new HashMap<>();
+  private @Nullable HandOverProgress progress;
 
   NodeShutdown(ActorContext<NodeGuardian.Command> context, ActorRef<MetadataProtocol> metadataLog) {
     this.context = context;
@@ -79,13 +80,17 @@ final class NodeShutdown {
       request.done().countDown();
       return;
     }
+    long misdirected = node.partitions().misdirectedAppends();
+    if (progress == null) {
+      progress = new HandOverProgress(request.deadlineNanos(), misdirected);
+    }
     List<StopPlan.Move> left = StopPlan.of(node.view(), node.self());
     for (StopPlan.Move move : left) {
       if (!move.segment().equals(rollsRequested.put(move.partition(), move.segment()))) {
         node.partitions().roll(move.partition(), move.segment(), "the node stops", move.writer());
       }
     }
-    if (!left.isEmpty() && System.nanoTime() - request.deadlineNanos() < 0) {
+    if (!progress.isOver(!left.isEmpty(), misdirected, System.nanoTime())) {
       context.scheduleOnce(CHECK_INTERVAL, context.getSelf(), request);
       return;
     }
@@ -96,6 +101,7 @@ final class NodeShutdown {
           .log("handed partitions over to other nodes");
     }
     rollsRequested.clear();
+    progress = null;
     request.done().countDown();
   }
 

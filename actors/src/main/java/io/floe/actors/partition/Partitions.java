@@ -1,6 +1,7 @@
 package io.floe.actors.partition;
 
 import io.floe.actors.metadata.AppliedEntry;
+import io.floe.api.log.AppendResult;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
 import io.floe.consensus.replication.core.lifecycle.ReplicaExchange;
@@ -60,6 +61,11 @@ public final class Partitions {
 
   public int count() {
     return routers.size();
+  }
+
+  /// The appends that reached a partition whose writer had ended or moved.
+  public long misdirectedAppends() {
+    return shared.traffic().refused(AppendResult.Reason.NOT_WRITER);
   }
 
   /// Follows an entry of the metadata log that was just applied.

@@ -44,6 +44,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -228,6 +229,20 @@ class ReplicatedNodesTest {
     expected.put(appendSomewhere(partition, ++sequence), "record " + sequence);
     assertThat(recordsOf(eventually(() -> leader(partition)), 0))
         .containsExactlyEntriesOf(expected);
+  }
+
+  @Test
+  @Tag("full")
+  void noPartitionMovesToAStoppingNodeAlthoughItLeadsTheFewest() throws Exception {
+    startThree("");
+    create("t", 6, Map.of());
+    NodeId staying = any().nodeId();
+
+    eventually(
+        () -> {
+          nodes.tailMap(staying.value(), false).values().forEach(FloeNode::handOverPartitions);
+          return any().log().log().metadata().load(staying).leaders() == 6 ? staying : null;
+        });
   }
 
   @Test

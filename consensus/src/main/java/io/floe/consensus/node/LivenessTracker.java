@@ -72,6 +72,9 @@ public final class LivenessTracker {
     Peer peer = peer(node, nowNanos);
     peer.isConnected = rules.isConnected(isOpen, peer.wasConnected && !peer.isConnected);
     peer.wasConnected |= isOpen;
+    if (!isOpen) {
+      deprioritized.disconnected(node);
+    }
   }
 
   boolean isLive(NodeId node, long nowNanos) {

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Nodes that are given nothing new to write while others can take it: those that say that their
-/// disk is full, and those that a writer of this node has left behind.
+/// disk is full or that they are stopping, and those that a writer of this node has left behind.
 ///
 /// Whoever was left behind is spared for a minute, and twice as long when that happens again soon
 /// after its return. Without it a roll would leave a slow node out and the next plan bring it back,
@@ -20,11 +20,15 @@ public final class DeprioritizedNodes {
   /// took nothing for another reason may take records again by then, too, and be needed.
   public static final long EXCLUDED_NANOS = 10_000_000_000L;
 
+  /// Longer than a controlled shutdown, which normally ends this by closing its session.
+  private static final long STOPPING_NANOS = 10_000_000_000L;
+
   private static final long PAUSE_MIN_NANOS = 60_000_000_000L;
   private static final long PAUSE_MAX_NANOS = 3_600_000_000_000L;
 
   private final Map<NodeId, Long> excludedUntil = new TreeMap<>();
   private final Map<NodeId, Pause> pauses = new TreeMap<>();
+  private final Map<NodeId, Long> stoppingUntil = new TreeMap<>();
   private final long speedUp;
 
   private record Pause(long untilNanos, long lengthNanos) {}
@@ -41,6 +45,16 @@ public final class DeprioritizedNodes {
   /// A node says that its disk is full.
   public synchronized void full(NodeId node, long nowNanos) {
     excludedUntil.put(node, nowNanos + EXCLUDED_NANOS / speedUp);
+  }
+
+  /// A node says that it is stopping.
+  public synchronized void stopping(NodeId node, long nowNanos) {
+    stoppingUntil.put(node, nowNanos + STOPPING_NANOS / speedUp);
+  }
+
+  /// The session with a node has closed, so its next process is not taken for the stopping one.
+  public synchronized void disconnected(NodeId node) {
+    stoppingUntil.remove(node);
   }
 
   /// A writer goes on without a node that lives.
@@ -65,6 +79,8 @@ public final class DeprioritizedNodes {
   /// Who is to be spared now.
   public synchronized SortedSet<NodeId> at(long nowNanos) {
     SortedSet<NodeId> deprioritized = excluded(nowNanos);
+    stoppingUntil.values().removeIf(until -> until - nowNanos <= 0);
+    deprioritized.addAll(stoppingUntil.keySet());
     pauses.forEach(
         (node, pause) -> {
           if (pause.untilNanos - nowNanos > 0) {

@@ -48,6 +48,23 @@ class LivenessTrackerTest {
   }
 
   @Test
+  void aStoppingNodeIsDeprioritizedUntilItsSessionClosesOrTheNoticeExpires() {
+    DeprioritizedNodes deprioritized = new DeprioritizedNodes();
+    LivenessTracker tracker =
+        new LivenessTracker(SELF, Set.of(PEER), GONE_AFTER, deprioritized, NodeRules.SAFE);
+    tracker.session(PEER, true, 0);
+
+    deprioritized.stopping(PEER, 0);
+    assertThat(tracker.view(state, SECOND).deprioritized()).containsExactly(PEER);
+    assertThat(tracker.view(state, SECOND).excluded()).isEmpty();
+    tracker.session(PEER, false, SECOND);
+    assertThat(tracker.view(state, SECOND).deprioritized()).isEmpty();
+
+    deprioritized.stopping(PEER, SECOND);
+    assertThat(tracker.view(state, 11 * SECOND).deprioritized()).isEmpty();
+  }
+
+  @Test
   void aNodeThatIsNotMetYetIsGivenTime() {
     LivenessTracker early =
         new LivenessTracker(SELF, Set.of(), GONE_AFTER, new DeprioritizedNodes(), NodeRules.SAFE);

@@ -33,7 +33,9 @@ public enum PeerService {
   COMPACTION_FINDINGS(12, true),
   /// All findings of a node's `Findings` registry. The request is empty, and the response is a
   /// health report in the text of `ReportCodec`.
-  NODE_FINDINGS(20, true);
+  NODE_FINDINGS(20, true),
+  /// A node says that it is stopping, and should get no partition. Both messages are empty.
+  STOPPING(21, true);
 
   private final int code;
   private final boolean isUrgent;
