@@ -16,6 +16,7 @@ import io.floe.multijvm.net.Networks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -84,6 +85,10 @@ public final class FailoverBenchmark {
   private final BenchContext context;
   private final RoundLog log = new RoundLog();
   private final List<Limit> limits = new ArrayList<>();
+
+  /// The node that the last round killed, by the name of its cluster.
+  private final Map<String, Integer> dead = new HashMap<>();
+
   private String network = "loopback";
 
   private FailoverBenchmark(BenchContext context) {
@@ -193,6 +198,7 @@ public final class FailoverBenchmark {
   private void rounds(Scenario scenario, FailoverCluster cluster, Fault fault)
       throws IOException, InterruptedException {
     for (int i = 0; i < context.options().rounds(); i++) {
+      startDeadNode(cluster);
       FailoverTopic topic = new FailoverTopic(scenario + "-" + i, scenario.partitions);
       topic.create(cluster.bootstrap(), Map.of());
       Map<Integer, Integer> leaders = topic.awaitInSync(cluster.address(1));
@@ -222,8 +228,16 @@ public final class FailoverBenchmark {
       }
       topic.delete(cluster.address(FailoverCluster.next(victim)));
       if (isDead) {
-        cluster.start(victim);
+        dead.put(cluster.name(), victim);
       }
+    }
+  }
+
+  /// Runs before a measurement instead of after one, so that the last round starts no node.
+  private void startDeadNode(FailoverCluster cluster) throws IOException, InterruptedException {
+    Integer node = dead.remove(cluster.name());
+    if (node != null) {
+      cluster.start(node);
     }
   }
 
@@ -295,6 +309,7 @@ public final class FailoverBenchmark {
   }
 
   private void saturate(FailoverCluster.Floe floe) throws IOException, InterruptedException {
+    startDeadNode(floe);
     String title = Scenario.SATURATION.title;
     int seconds = context.options().seconds(SATURATION_SECONDS);
     context.progress().step("saturation for " + seconds + " s");
