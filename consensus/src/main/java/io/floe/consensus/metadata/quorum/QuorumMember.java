@@ -8,6 +8,7 @@ import io.floe.consensus.raft.core.RaftCore;
 import io.floe.consensus.raft.core.RaftEffect;
 import io.floe.consensus.raft.core.RaftEvent;
 import io.floe.consensus.raft.core.RaftMessage;
+import io.floe.model.NodeId;
 import io.floe.model.bytes.MalformedBytes;
 import java.util.List;
 import java.util.UUID;
@@ -141,6 +142,11 @@ public final class QuorumMember<A> {
       changes.heard(sender.node());
       raft.queue(new RaftEvent.Received(message));
     }
+  }
+
+  /// The process of a node seems to have ended. If it is the leader, an election starts.
+  public void crashSignal(NodeId node) {
+    raft.queue(new RaftEvent.CrashSignal(node));
   }
 
   /// Executes a [RaftEffect.Send].

@@ -1,5 +1,6 @@
 package io.floe.consensus.raft.core;
 
+import io.floe.model.NodeId;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -40,6 +41,13 @@ public final class RaftCore {
   /// A transfer that this node gave its office up for and whose new leader it does not know yet.
   private @Nullable Transfer leaving;
 
+  /// Set from a crash signal for the leader until the term ends or the leader is heard again.
+  private @Nullable Suspicion suspicion;
+
+  /// The last pre-vote that the lease suppressed. Its sender may have had a crash signal first.
+  private RaftMessage.@Nullable RequestVote ignoredPreVote;
+
+  private int ignoredElapsed;
   private int electionElapsed;
   private int electionTimeout;
   private boolean isStopped;
@@ -103,6 +111,7 @@ public final class RaftCore {
     switch (event) {
       case RaftEvent.Tick e -> tick();
       case RaftEvent.Received e -> receive(e.message());
+      case RaftEvent.CrashSignal e -> crashSignal(e.node());
       case RaftEvent.Persisted e -> persisted(e.batchId());
       case RaftEvent.Propose e -> propose(e.token(), e.command());
       case RaftEvent.Read e -> read(e.token());
@@ -172,6 +181,7 @@ public final class RaftCore {
       case RaftEvent.TransferLeadership e -> refuseStopped(e.token());
       case RaftEvent.Tick e -> {}
       case RaftEvent.Received e -> {}
+      case RaftEvent.CrashSignal e -> {}
       case RaftEvent.Persisted e -> {}
       case RaftEvent.SnapshotTaken e -> {}
       case RaftEvent.Stop e -> {}
@@ -225,6 +235,9 @@ public final class RaftCore {
   private void tick() {
     electionElapsed++;
     forwardedReads.tick(state);
+    if (ignoredPreVote != null && ++ignoredElapsed > state.settings.heartbeatTicks()) {
+      ignoredPreVote = null;
+    }
     if (leaving != null && leaving.tick(2 * state.settings.electionTicks())) {
       leaving.failed(Outcome.Reason.TIMED_OUT, leader, state.outbox);
       leaving = null;
@@ -235,7 +248,37 @@ public final class RaftCore {
         becomeFollower(state.term(), null, loss);
       }
     } else if (electionElapsed >= electionTimeout && mayCampaign()) {
-      becomePreCandidate();
+      suspicion = null;
+      becomePreCandidate("timeout");
+    } else if (suspicion != null && !suspicion.tick()) {
+      suspicion = null;
+    } else {
+      campaignInTurn();
+    }
+  }
+
+  /// Drops the lease of a leader that seems to have crashed. A new term still needs the pre-votes
+  /// of a majority, so one false signal deposes no leader.
+  private void crashSignal(NodeId node) {
+    if (role != RaftRole.FOLLOWER
+        || suspicion != null
+        || leader == null
+        || !leader.node().equals(node)
+        || !state.membership().isVoter(state.self)) {
+      return;
+    }
+    suspicion = new Suspicion(leader, state);
+    RaftMessage.RequestVote ignored = ignoredPreVote;
+    ignoredPreVote = null;
+    if (ignored != null) {
+      requestedVote(ignored);
+    }
+    campaignInTurn();
+  }
+
+  private void campaignInTurn() {
+    if (suspicion != null && suspicion.takeTurn()) {
+      becomePreCandidate("crash signal");
     }
   }
 
@@ -256,6 +299,7 @@ public final class RaftCore {
   /// leader hears from itself; it knows by its check of the quorum when it is none any more.
   private boolean hearsFromLeader() {
     return leader != null
+        && suspicion == null
         && (leadership != null || electionElapsed < state.settings.electionTicks());
   }
 
@@ -264,6 +308,9 @@ public final class RaftCore {
   private void become(
       RaftRole to, @Nullable MemberId newLeader, RaftTrace.Action action, String reason) {
     role = to;
+    if (to != RaftRole.PRE_CANDIDATE) {
+      suspicion = null;
+    }
     leader = newLeader;
     if (leaving != null && newLeader != null) {
       leaving.succeeded(newLeader, state.outbox);
@@ -287,9 +334,9 @@ public final class RaftCore {
 
   /// Asks who would vote, without a new term: a member that was cut off, or removed, does not
   /// disturb a leader (Raft thesis §9.6).
-  private void becomePreCandidate() {
+  private void becomePreCandidate(String reason) {
     drawElectionTimeout();
-    become(RaftRole.PRE_CANDIDATE, null, RaftTrace.Action.BECOME_PRE_CANDIDATE, "timeout");
+    become(RaftRole.PRE_CANDIDATE, null, RaftTrace.Action.BECOME_PRE_CANDIDATE, reason);
     votes.clear();
     votes.add(state.self);
     if (hasQuorumOfVotes()) {
@@ -389,6 +436,12 @@ public final class RaftCore {
         || header.from().equals(state.self)) {
       return; // Of another cluster, or for another life of this node.
     }
+    if (suspicion != null && suspicion.isOf(header.from())) {
+      if (suspicion.isRecent()) {
+        return; // One of its last messages would renew the lease for a whole election timeout.
+      }
+      suspicion = null;
+    }
     switch (message) {
       case RaftMessage.RequestVote m -> requestedVote(m);
       case RaftMessage.Vote m -> voted(m);
@@ -441,6 +494,10 @@ public final class RaftCore {
     MemberId candidate = request.header().from();
     long term = request.header().term();
     if (!request.isTransfer() && hearsFromLeader()) {
+      if (request.isPreVote()) {
+        ignoredPreVote = request;
+        ignoredElapsed = 0;
+      }
       return;
     }
     if (term < state.term()) {
@@ -451,8 +508,15 @@ public final class RaftCore {
         state.rules.isUpToDate(
             request.lastIndex(), request.lastTerm(), state.log.lastIndex(), state.log.lastTerm());
     if (request.isPreVote()) {
-      boolean isGranted = term > state.term() && isUpToDate;
+      boolean isBetterHere = !isUpToDate || winsTie(request);
+      boolean isGranted = term > state.term() && !isBetterHere;
       answerVote(request, isGranted ? term : state.term(), isGranted);
+      if (suspicion != null && isGranted) {
+        suspicion.granted();
+      } else if (suspicion != null && isBetterHere) {
+        suspicion.refused();
+        campaignInTurn();
+      }
       return;
     }
     if (term > state.term()) {
@@ -466,6 +530,18 @@ public final class RaftCore {
     drawElectionTimeout();
     trace(RaftTrace.Action.GRANT_VOTE, "for " + candidate);
     state.outbox.sendWhenDurable(vote(request, term, true));
+  }
+
+  /// After a crash signal the pre-votes of two voters cross whenever a message takes longer than a
+  /// turn. If each granted the other's, they would split the vote. With equal logs the lower id
+  /// wins.
+  private boolean winsTie(RaftMessage.RequestVote request) {
+    return suspicion != null
+        && !suspicion.hasYielded()
+        && role == RaftRole.PRE_CANDIDATE
+        && request.lastIndex() == state.log.lastIndex()
+        && request.lastTerm() == state.log.lastTerm()
+        && state.self.compareTo(request.header().from()) < 0;
   }
 
   private void answerVote(RaftMessage.RequestVote request, long term, boolean isGranted) {
@@ -492,7 +568,7 @@ public final class RaftCore {
         vote.isPreVote()
             ? role == RaftRole.PRE_CANDIDATE && header.term() == state.term() + 1
             : role == RaftRole.CANDIDATE && header.term() == state.term();
-    if (!vote.isGranted() || !counts) {
+    if (!vote.isGranted() || !counts || (suspicion != null && suspicion.hasYielded())) {
       return;
     }
     votes.add(header.from());
@@ -732,6 +808,11 @@ public final class RaftCore {
   /// The leader of the term, as far as it is known.
   public @Nullable MemberId leader() {
     return leader;
+  }
+
+  /// Whether this voter has dropped its leader's lease because of a crash signal.
+  public boolean suspectsLeader() {
+    return suspicion != null;
   }
 
   public long commitIndex() {

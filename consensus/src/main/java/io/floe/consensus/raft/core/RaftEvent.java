@@ -1,5 +1,7 @@
 package io.floe.consensus.raft.core;
 
+import io.floe.model.NodeId;
+
 /// What happens to a [RaftCore]. A `token` names a request in its [RaftEffect.Answered]: chosen by
 /// the host, unique among those not answered yet.
 public sealed interface RaftEvent {
@@ -10,6 +12,10 @@ public sealed interface RaftEvent {
 
   /// A message came.
   record Received(RaftMessage message) implements RaftEvent {}
+
+  /// The process of a node seems to have ended. It matters only to a voter that follows that node,
+  /// and it may be false.
+  record CrashSignal(NodeId node) implements RaftEvent {}
 
   /// The batch of a [RaftEffect.Persist] is durable. (When a persist fails, nobody knows: give the
   /// core a [Stop], read the log again and begin a new core.)

@@ -1,5 +1,7 @@
 package io.floe.simulation.raft;
 
+import java.util.EnumSet;
+
 /// What a simulation does to a Raft group, or must have seen it go through. A set of runs in which
 /// one of them never happened proves nothing about it.
 public enum RaftFault {
@@ -53,5 +55,18 @@ public enum RaftFault {
   SESSION_EXPIRED,
   READ_BY_LEADER,
   READ_BY_OTHER,
-  READ_REFUSED
+  READ_REFUSED,
+
+  // Only in runs with crash signals.
+  PRE_VOTE_AFTER_A_SIGNAL,
+  ELECTED_BEFORE_THE_TIMEOUT;
+
+  /// What a run can go through.
+  public static RaftFault[] of(boolean hasCrashSignals) {
+    EnumSet<RaftFault> faults = EnumSet.allOf(RaftFault.class);
+    if (!hasCrashSignals) {
+      faults.removeAll(EnumSet.of(PRE_VOTE_AFTER_A_SIGNAL, ELECTED_BEFORE_THE_TIMEOUT));
+    }
+    return faults.toArray(RaftFault[]::new);
+  }
 }

@@ -33,6 +33,7 @@ public final class RaftSimulation {
   private final RaftInvariants invariants;
   private final RaftTraceWriter trace;
   private final SimulatedOperator operator;
+  private final SimulatedSignals signals;
   private final int votersMax;
 
   /// How rare faults are in this run: some groups get work done, others hardly elect a leader.
@@ -43,9 +44,14 @@ public final class RaftSimulation {
   /// @param seed decides everything that is drawn
   /// @param steps how many things happen before the calm
   /// @param bug a mistake to make, or null
-  public record Plan(long seed, int steps, @Nullable RaftBug bug) {
+  /// @param hasCrashSignals whether members get crash signals, true and false ones
+  public record Plan(long seed, int steps, @Nullable RaftBug bug, boolean hasCrashSignals) {
+    public Plan(long seed, int steps, @Nullable RaftBug bug) {
+      this(seed, steps, bug, false);
+    }
+
     public Plan with(RaftBug planted) {
-      return new Plan(seed, steps, planted);
+      return new Plan(seed, steps, planted, hasCrashSignals);
     }
   }
 
@@ -65,6 +71,7 @@ public final class RaftSimulation {
     invariants = new RaftInvariants(world, members);
     history = new RaftHistory(world);
     operator = new SimulatedOperator(world, members);
+    signals = new SimulatedSignals(world, members, this::step);
     votersMax = world.below(2) == 0 ? 3 : SITES;
     mildness = 1 + world.below(4);
   }
@@ -92,6 +99,13 @@ public final class RaftSimulation {
     }
     heal();
     settle();
+    if (plan.hasCrashSignals()) {
+      signals.awaitQuiet();
+      settle();
+      signals.checkOneFalseSignal();
+      signals.crashLeader();
+      settle();
+    }
     writeOnceMore();
     invariants.compareAll();
     history.check();
@@ -156,6 +170,9 @@ public final class RaftSimulation {
 
   private void killForAWhile(SimulatedMember victim) {
     victim.kill();
+    if (plan.hasCrashSignals()) {
+      signals.signalAll(victim);
+    }
     world.soon(
         150 * World.MILLISECOND,
         () -> {
@@ -193,6 +210,9 @@ public final class RaftSimulation {
     }
     if (strikes(150)) {
       operator.wipeOne();
+    }
+    if (plan.hasCrashSignals() && strikes(100)) {
+      signals.signalFalsely(anyone());
     }
   }
 

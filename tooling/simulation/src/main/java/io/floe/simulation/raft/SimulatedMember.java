@@ -51,7 +51,7 @@ final class SimulatedMember implements QuorumHost {
   private static final RaftSettings SETTINGS =
       new RaftSettings(
           10, 2, 104, 3, 1_000, 84, 350, 3, 60, 1 << 20, 3, 6, 10_000, PROMOTION_LAG_MAX);
-  private static final long TICK_NANOS = 15 * World.MILLISECOND;
+  static final long TICK_NANOS = 15 * World.MILLISECOND;
 
   /// A real tick takes 100 ms, so the cores get a clock that runs this much faster.
   private static final int CLOCK_RATE = 7;
@@ -346,6 +346,11 @@ final class SimulatedMember implements QuorumHost {
     handle(member -> member.receive(message, nowNanos()));
   }
 
+  void crashSignal(NodeId node) {
+    world.tell(() -> this + ": crash signal for node " + node);
+    handle(member -> member.crashSignal(node));
+  }
+
   /// Submits a command. `reply` receives its result, or null if it will never be executed.
   void submit(Payload command, Consumer<@Nullable Long> reply) {
     handle(
@@ -631,8 +636,12 @@ final class SimulatedMember implements QuorumHost {
           world.count(RaftFault.LEADER_REMOVED_ITSELF);
         }
       }
-      case BECOME_PRE_CANDIDATE,
-          BECOME_CANDIDATE,
+      case BECOME_PRE_CANDIDATE -> {
+        if (detail.equals("crash signal")) {
+          world.count(RaftFault.PRE_VOTE_AFTER_A_SIGNAL);
+        }
+      }
+      case BECOME_CANDIDATE,
           GRANT_VOTE,
           CLIENT_REQUEST,
           CHANGE_MEMBERSHIP,

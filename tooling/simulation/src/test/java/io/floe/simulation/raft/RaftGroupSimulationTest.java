@@ -42,9 +42,29 @@ class RaftGroupSimulationTest {
         "Raft simulation: %,d seeds, %,d steps, %,d operations, %s%n",
         SEEDS, steps, operations, faults);
     // What never happened was not tested.
-    for (RaftFault fault : RaftFault.values()) {
+    for (RaftFault fault : RaftFault.of(false)) {
       assertThat(faults.getOrDefault(fault, 0L)).as(fault.name()).isPositive();
     }
+  }
+
+  /// Each run ends with one false signal, which must depose no leader, and with a leader's crash.
+  @Test
+  void keepsEveryPromiseWithTrueAndFalseCrashSignals() {
+    int seeds = Boolean.getBoolean("floe.test.full") ? 400 : 30;
+    Map<RaftFault, Long> faults = new EnumMap<>(RaftFault.class);
+    for (long seed = 1; seed <= seeds; seed++) {
+      RaftSimulation.Plan plan = new RaftSimulation.Plan(seed, STEPS, null, true);
+      try {
+        RaftSimulation.run(plan, null)
+            .faults()
+            .forEach((fault, count) -> faults.merge(fault, count, Long::sum));
+      } catch (BrokenInvariant broken) {
+        throw new AssertionError(plan.toString(), broken);
+      }
+    }
+    System.out.printf("Raft simulation with crash signals: %d seeds, %s%n", seeds, faults);
+    assertThat(faults.get(RaftFault.PRE_VOTE_AFTER_A_SIGNAL)).isGreaterThan(2L * seeds);
+    assertThat(faults.get(RaftFault.ELECTED_BEFORE_THE_TIMEOUT)).isGreaterThan(seeds * 9L / 10);
   }
 
   /// Seeds that once found a mistake, or a gap, in the core.

@@ -142,6 +142,19 @@ class RaftTraceSimulationTest {
     }
   }
 
+  @Test
+  @Tag("full")
+  void electionsAfterCrashSignalsAreABehaviourOfTheSpecification() {
+    for (long seed = 1; seed <= TRACES; seed++) {
+      List<String> lines = new ArrayList<>();
+      RaftSimulation.Report report =
+          RaftSimulation.run(
+              new RaftSimulation.Plan(seed, STEPS / 2, null, true), null, lines::add);
+      assertThat(report.faults()).containsKey(RaftFault.PRE_VOTE_AFTER_A_SIGNAL);
+      assertThat(check(lines)).as("seed %s", seed).isInstanceOf(RaftTraceCheck.Accepted.class);
+    }
+  }
+
   static Stream<Arguments> bugs() {
     return Stream.of(
         arguments(RaftBug.TWO_VOTES_IN_A_TERM, "R3", "GRANT_VOTE"),
