@@ -106,6 +106,18 @@ final class AeronTransport implements Transport {
   }
 
   @Override
+  public void drop(NodeId node, String cause, Runnable then) {
+    Peer peer = peers.get(node);
+    if (peer != null) {
+      agent.execute(
+          () -> {
+            peer.over(cause);
+            then.run();
+          });
+    }
+  }
+
+  @Override
   public void forget(NodeId node) {
     synchronized (lifecycle) {
       Peer peer = peers.remove(node);

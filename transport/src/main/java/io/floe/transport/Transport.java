@@ -36,6 +36,12 @@ public interface Transport extends AutoCloseable {
   /// session and the publications of that process are discarded. Nothing happens if it is no peer.
   void registered(NodeId node, ProcessIncarnation process);
 
+  /// Ends the session as the peer's silence would. A peer that is alive forms a new one by itself.
+  ///
+  /// @param then runs after the listener has heard of the loss, on the transport's thread, and must
+  ///   not block. It also runs if there was no session, but not if the node is no peer.
+  void drop(NodeId node, String cause, Runnable then);
+
   /// Ends the session and takes no more. A node that comes back after this may do so as an older
   /// process. Nothing happens if it is no peer.
   void forget(NodeId node);

@@ -125,6 +125,9 @@ public sealed interface MetadataProtocol {
   /// A member of the Pekko cluster came or showed its address.
   record AddressLearned(NodeId node, String address) implements MetadataProtocol {}
 
+  /// The process of a node seems to have ended.
+  record CrashSignal(NodeId node) implements MetadataProtocol {}
+
   /// The result of [QuorumHost#unregister].
   ///
   /// @param problem why the node is still registered, or null

@@ -222,6 +222,7 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
       case MetadataProtocol.SnapshotEncoded encoded -> snapshotEncoded(encoded);
       case MetadataProtocol.AddressLearned learned ->
           member.peers().learn(learned.node(), learned.address(), now);
+      case MetadataProtocol.CrashSignal signal -> member.crashSignal(signal.node());
       case MetadataProtocol.Flush flush -> member.flush(now);
       case MetadataProtocol.Tick tick -> tick(now);
     }
@@ -347,6 +348,10 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
         .addKeyValue("term", changed.term())
         .addKeyValue("leader", changed.leader())
         .log("metadata leader");
+    RaftCore core = member.raft().core();
+    if (changed.role() == RaftRole.PRE_CANDIDATE && core != null && core.suspectsLeader()) {
+      getContext().getLog().info("starting a pre-vote after a crash signal for the leader");
+    }
     member.leadershipChanged(changed);
   }
 

@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.cluster.typed.Subscribe;
@@ -23,7 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /// A node's view of Pekko Cluster, which reports where nodes are and which of them are reachable,
 /// and decides nothing about data. The watcher also founds the Pekko cluster when no seed has one
-/// ([FoundingTurn]), and leaves the smaller of two Pekko clusters ([Island]).
+/// ([FoundingTurn]), leaves the smaller of two Pekko clusters ([Island]), and watches the other
+/// members for crashes ([CrashWatches]).
 ///
 /// Thread-safety: confined to the [NodeGuardian].
 final class ClusterWatcher {
@@ -31,6 +33,9 @@ final class ClusterWatcher {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   record Changed(ClusterEvent.ClusterDomainEvent event) implements NodeGuardian.Command {}
+
+  /// The process of another node seems to have ended.
+  record CrashSignal(NodeId node) implements NodeGuardian.Command {}
 
   /// The periodic checks.
   enum Check implements NodeGuardian.Command {
@@ -42,6 +47,7 @@ final class ClusterWatcher {
   private final NodeId self;
   private final Cluster cluster;
   private final ClusterMembers members;
+  private final CrashWatches crashes;
   private @Nullable FoundingTurn founding;
   private @Nullable Island island;
 
@@ -52,6 +58,8 @@ final class ClusterWatcher {
     MovedPeers.watch(context.getSystem());
     RestoredLinks.watch(context.getSystem());
     members = new ClusterMembers(cluster.selfMember().uniqueAddress());
+    ActorRef<NodeGuardian.Command> guardian = context.getSelf();
+    crashes = new CrashWatches(node -> guardian.tell(new CrashSignal(node)));
     cluster
         .subscriptions()
         .tell(
@@ -81,8 +89,26 @@ final class ClusterWatcher {
       if (event instanceof ClusterEvent.MemberUp) {
         logMember(id, member, "member of the Pekko cluster is up");
       }
+      if (id != null && !id.equals(self)) {
+        watchForCrash(id, member);
+      }
     }
     members.on(changed.event());
+  }
+
+  /// A member that is exiting has stopped in an orderly way, and the other nodes know that.
+  private void watchForCrash(NodeId id, Member member) {
+    var peer = new CrashWatches.Peer(id, addressOf(member), member.uniqueAddress().longUid());
+    MemberStatus status = member.status();
+    if (status.equals(MemberStatus.exiting()) || status.equals(MemberStatus.removed())) {
+      crashes.forget(peer);
+    } else {
+      crashes.watch(peer);
+    }
+  }
+
+  void stop() {
+    crashes.close();
   }
 
   /// Starts the founding check. Pekko itself founds a cluster only after every other seed has

@@ -315,6 +315,11 @@ final class NodeComponents {
     replication.reachable(nodes);
   }
 
+  /// A peer's process seems to have ended.
+  void crashSignal(NodeId peer) {
+    replication.crashSignal(peer);
+  }
+
   void handle(Request request) {
     switch (request) {
       case WriterFenced fenced -> replication.writerFenced(fenced.partition(), fenced.segment());

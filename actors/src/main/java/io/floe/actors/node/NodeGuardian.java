@@ -7,6 +7,7 @@ import io.floe.actors.metadata.MetadataProtocol.Notice;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.actors.metadata.MetadataSettings;
 import io.floe.actors.metadata.RaftActor;
+import io.floe.actors.metrics.CrashSignals;
 import io.floe.actors.metrics.QuorumMetrics;
 import io.floe.actors.partition.PartitionDirectory;
 import io.floe.actors.replication.DataPlane;
@@ -71,6 +72,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
           Fatal,
           ClusterWatcher.Changed,
           ClusterWatcher.Check,
+          ClusterWatcher.CrashSignal,
           NodeComponents.Request,
           NodeShutdown.Step {}
 
@@ -141,6 +143,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   private final AtomicReference<@Nullable LivenessView> livenessView = new AtomicReference<>();
   private final AtomicBoolean isMetadataAnswering = new AtomicBoolean(true);
   private final QuorumMetrics quorumMetrics = new QuorumMetrics();
+  private final CrashSignals crashSignals = new CrashSignals();
   private boolean hasFailed;
 
   private NodeGuardian(ActorContext<Command> context, Parts parts) {
@@ -185,6 +188,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
       case Answered answered -> onAnswered(answered);
       case ClusterWatcher.Changed changed -> onClusterChanged(changed);
       case ClusterWatcher.Check check -> onClusterCheck(check);
+      case ClusterWatcher.CrashSignal signal -> onCrashSignal(signal.node());
       case NodeComponents.Request request -> Objects.requireNonNull(components).handle(request);
       case NodeShutdown.Step step -> onShutdownStep(step);
       case Fatal fatal -> onFatal(fatal.cause());
@@ -193,8 +197,11 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
 
   @Override
   public Behavior<Command> onSignal(Signal signal) {
-    if (signal instanceof PostStop && components != null) {
-      components.stop();
+    if (signal instanceof PostStop) {
+      cluster.stop();
+      if (components != null) {
+        components.stop();
+      }
     } else if (signal instanceof Terminated terminated) {
       Throwable cause = terminated instanceof ChildFailed failed ? failed.getCause() : null;
       if (terminated.getRef().path().equals(metadataLog.path())) {
@@ -325,6 +332,19 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
     }
   }
 
+  private void onCrashSignal(NodeId node) {
+    metadataLog.tell(new MetadataProtocol.CrashSignal(node));
+    if (components != null) {
+      components.crashSignal(node);
+    }
+    crashSignals.count();
+    getContext()
+        .getLog()
+        .atWarn()
+        .addKeyValue("peer", node)
+        .log("crash signal: a peer closed its connection and refuses a new one");
+  }
+
   private void onShutdownStep(NodeShutdown.Step step) {
     shutdown.handle(
         step,
@@ -414,6 +434,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
               cluster.reachableNodes());
       components = started;
       started.log().metrics().register(quorumMetrics);
+      started.log().metrics().register(crashSignals);
       cluster.startServing(System.nanoTime());
       getContext()
           .getLog()

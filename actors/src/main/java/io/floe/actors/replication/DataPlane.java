@@ -152,6 +152,11 @@ public final class DataPlane implements AutoCloseable {
     transport().registered(node, process);
   }
 
+  /// See [Transport#drop].
+  void drop(NodeId node, String cause, Runnable then) {
+    transport().drop(node, cause, then);
+  }
+
   public void forget(NodeId node) {
     transport().forget(node);
   }

@@ -286,6 +286,8 @@ public final class Replication {
     }
     if (areNodesNew) {
       meet(entries.getLast().state());
+      // A node that registers again proves that its previous process has ended.
+      seals.tell(new SealActor.CrashSignal());
     }
   }
 
@@ -312,6 +314,12 @@ public final class Replication {
   /// Whom Pekko reaches has changed.
   public void reachable(Set<NodeId> nodes) {
     seals.tell(new SealActor.Event(new SealEvent.Reachable(nodes)));
+  }
+
+  /// A peer's process seems to have ended. The loss of its session tells the writers, the open
+  /// requests and the liveness view, as it does after a timeout.
+  public void crashSignal(NodeId peer) {
+    plane.drop(peer, "crash signal", () -> seals.tell(new SealActor.CrashSignal()));
   }
 
   /// A writer here ended without a footer, and perhaps nobody seals its segment.

@@ -44,6 +44,9 @@ final class SealActor extends AbstractMatchingBehavior<SealActor.Command> implem
   /// A data session opened or closed.
   record Session(NodeId peer) implements Command {}
 
+  /// See [SealEvent.CrashSignal].
+  record CrashSignal() implements Command {}
+
   /// See [SealCoordinator#force].
   record Force(
       PartitionId partition,
@@ -120,6 +123,7 @@ final class SealActor extends AbstractMatchingBehavior<SealActor.Command> implem
       // Reads the present state, because notices of an opening and a loss can arrive out of order.
       case Session session ->
           step(new SealEvent.Session(session.peer(), plane.isConnected(session.peer())));
+      case CrashSignal signal -> step(new SealEvent.CrashSignal(plane.heard()));
       case HeardBy heard -> step(new SealEvent.HeardBy(heard.peer(), heard.nodes(), plane.heard()));
       case Force force -> onForce(force);
       case Tick tick -> onTick();

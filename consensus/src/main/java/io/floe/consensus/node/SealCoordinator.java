@@ -56,6 +56,12 @@ public final class SealCoordinator {
   /// Spreads one random number over the segments (2^64 divided by the golden ratio).
   private static final long DRAW_MIXER = 0x9E3779B97F4A7C15L;
 
+  /// After a crash signal, the pauses between requests for the peers' agreement double from the
+  /// first to the last of these. Ticks then take over.
+  private static final long ASK_AGAIN_NANOS_MIN = 10_000_000L;
+
+  private static final long ASK_AGAIN_NANOS_MAX = 40_000_000L;
+
   /// Timing of the coordinator.
   ///
   /// @param planIntervalNanos a plan scans every partition, so it repeats no more often than this
@@ -154,6 +160,8 @@ public final class SealCoordinator {
         liveness.session(session.peer(), session.isOpen(), nowNanos);
         onLivenessChanged();
       }
+      case SealEvent.CrashSignal signal -> onCrashSignal(signal.heardHere());
+      case SealEvent.AskAgain again -> askForAgreement(again.pauseNanos());
       case SealEvent.WriterEnded ended -> {
         if (!seals.containsKey(ended.segment())) {
           begin(ended.partition(), ended.segment(), new SealerEvent.Wanted("its writer stopped"));
@@ -279,10 +287,7 @@ public final class SealCoordinator {
     }
     boolean isUnsettled = !armed.isEmpty() || !liveness.isFullyConnected(directory.state());
     if (isPlanWanted || (isUnsettled && nowNanos - plannedNanos > settings.planIntervalNanos())) {
-      isPlanWanted = false;
-      plannedNanos = nowNanos;
-      publish();
-      armed.plan(published, seals::containsKey, damagedHere, nowNanos);
+      plan();
     }
     beginDue(tick.heardHere());
     if (armed.isWaitingForOthers()) {
@@ -292,6 +297,30 @@ public final class SealCoordinator {
       long draw = tick.draw() + DRAW_MIXER * seal.segment.id().value();
       seal.step(new SealerEvent.Tick(nowNanos, draw));
     }
+  }
+
+  private void onCrashSignal(Set<NodeId> heardHere) {
+    planner = null; // Its view may still have the crashed node.
+    plan();
+    isPlanWanted = true; // The node's last proposals may still be applied.
+    beginDue(heardHere);
+    askForAgreement(ASK_AGAIN_NANOS_MIN);
+  }
+
+  private void askForAgreement(long pauseNanos) {
+    if (armed.isWaitingForOthers()) {
+      effects.askWhoIsHeard();
+      if (pauseNanos <= ASK_AGAIN_NANOS_MAX) {
+        effects.schedule(new SealEvent.AskAgain(2 * pauseNanos), pauseNanos);
+      }
+    }
+  }
+
+  private void plan() {
+    isPlanWanted = false;
+    plannedNanos = nowNanos;
+    publish();
+    armed.plan(published, seals::containsKey, damagedHere, nowNanos);
   }
 
   /// Starts the seals that are due. One that presumes a node down also needs its peers to agree.
@@ -305,6 +334,11 @@ public final class SealCoordinator {
               : 0;
       if (attempt != trigger.expectedAttempt()) {
         continue; // Another node started first; the next plan sees its attempt.
+      }
+      if (trigger.reason() == SealTrigger.Reason.WRITER_UNREACHABLE
+          && record != null
+          && liveness.isLive(record.writer().node(), nowNanos)) {
+        continue; // The writer is back since the last plan, as it soon is after a false signal.
       }
       if (!hooks.node().startsSeal(trigger.reason())) {
         continue;
@@ -391,6 +425,8 @@ public final class SealCoordinator {
   private void onSealed(MetadataEvent.SealedAndOpened item) {
     armed.forget(item.segment());
     damagedHere.remove(item.segment());
+    // The next writer may have crashed since it was chosen.
+    isPlanWanted |= !published.isLive(item.next().writer().node());
     tell(item.segment(), stateApplied(item.sealed()));
   }
 

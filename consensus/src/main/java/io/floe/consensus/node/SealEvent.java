@@ -38,6 +38,12 @@ public sealed interface SealEvent {
   /// A data session opened or closed.
   record Session(NodeId peer, boolean isOpen) implements SealEvent {}
 
+  /// A peer's process has ended or was replaced, so the seals that this calls for start without
+  /// waiting for a [Tick]. It follows the [Session] or [Applied] event that tells of the change.
+  ///
+  /// @param heardHere the nodes that this node hears on the data plane
+  record CrashSignal(Set<NodeId> heardHere) implements SealEvent {}
+
   /// A writer on this node stopped without sealing its segment.
   record WriterEnded(PartitionId partition, SegmentId segment) implements SealEvent {}
 
@@ -62,6 +68,11 @@ public sealed interface SealEvent {
 
   /// The batched proposals are due.
   record Flush() implements SealEvent {}
+
+  /// The peers are due to be asked again after a [CrashSignal], which they may get a little later.
+  ///
+  /// @param pauseNanos until the next time
+  record AskAgain(long pauseNanos) implements SealEvent {}
 
   /// A sealer is due to be told its segment's state again.
   record Recheck(SegmentId segment) implements SealEvent {}

@@ -38,7 +38,9 @@ class SealCoordinatorTest {
   private final List<MetadataCommand> proposed = new ArrayList<>();
   private final Queue<SealEvent> scheduled = new ArrayDeque<>();
   private SealCoordinator coordinator;
+  private final Queue<SealEvent> delayed = new ArrayDeque<>();
   private long nowNanos;
+  private int requests;
 
   private final SealEffects effects =
       new SealEffects() {
@@ -54,12 +56,16 @@ class SealCoordinatorTest {
         }
 
         @Override
-        public void askWhoIsHeard() {}
+        public void askWhoIsHeard() {
+          requests++;
+        }
 
         @Override
         public void schedule(SealEvent event, long delayNanos) {
           if (delayNanos == 0) {
             scheduled.add(event);
+          } else {
+            delayed.add(event);
           }
         }
 
@@ -70,7 +76,10 @@ class SealCoordinatorTest {
   @BeforeEach
   void start() {
     cluster.topic(1, 1, 3);
-    NodeId self = node(cluster.nodesOf(PARTITION).get(1));
+    start(node(cluster.nodesOf(PARTITION).get(1)));
+  }
+
+  private void start(NodeId self) {
     LivenessTracker liveness =
         new LivenessTracker(self, ALL, Long.MAX_VALUE, new DeprioritizedNodes(1), NodeRules.SAFE);
     coordinator =
@@ -112,6 +121,47 @@ class SealCoordinatorTest {
     FeatureLevel level = FeatureLevel.CLUSTER_SETTINGS;
     cluster.apply(MetadataCommand.RaiseFeatureLevel.supportedByAll(metadata(), level));
     step(new SealEvent.Applied(metadata(), List.of(new MetadataEvent.FeatureLevelRaised(level))));
+  }
+
+  /// Gives each follower a signal for the writer, and continues with the one that is first in turn.
+  /// Returns the other follower.
+  private NodeId signalForTheWriter() {
+    List<Integer> nodes = cluster.nodesOf(PARTITION);
+    for (int follower = 1; follower <= 2; follower++) {
+      NodeId other = node(nodes.get(3 - follower));
+      start(node(nodes.get(follower)));
+      step(new SealEvent.Session(node(cluster.writerOf(PARTITION)), false));
+      step(new SealEvent.CrashSignal(Set.of(other)));
+      if (requests > 0) {
+        return other;
+      }
+    }
+    throw new AssertionError("no follower asks for agreement");
+  }
+
+  @Test
+  void sealsAfterACrashSignalWithoutATickOnceTheOtherFollowerAgrees() {
+    NodeId other = signalForTheWriter();
+    step(new SealEvent.HeardBy(other, ALL, Set.of(other)));
+    assertThat(proposed).isEmpty();
+    step(delayed.remove());
+    assertThat(requests).isEqualTo(2);
+    step(new SealEvent.HeardBy(other, Set.of(), Set.of(other)));
+    assertThat(proposed).singleElement().isInstanceOf(MetadataCommand.BeginSeals.class);
+  }
+
+  @Test
+  void aFalseSignalOnOneNodeSealsNothing() {
+    NodeId other = signalForTheWriter();
+    while (!delayed.isEmpty()) {
+      step(new SealEvent.HeardBy(other, ALL, Set.of(other)));
+      step(delayed.remove());
+    }
+    assertThat(requests).isEqualTo(4);
+    sessions(true);
+    step(new SealEvent.HeardBy(other, ALL, ALL));
+    pass(5);
+    assertThat(proposed).isEmpty();
   }
 
   /// The periodic plan stops once all nodes are connected, so only the change itself can start it.

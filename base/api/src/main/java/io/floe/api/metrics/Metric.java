@@ -91,6 +91,7 @@ public enum Metric {
   SCRUB_DAMAGED_TOTAL(Type.COUNTER, "Damaged replicas that verification found on this node."),
 
   // Transport
+  CRASH_SIGNALS_TOTAL(Type.COUNTER, "Times that a peer closed its connection and refused another."),
   PEER_CONNECTED(Type.GAUGE, "1 if there is a replication session with the peer, else 0.", "peer"),
   PEER_RTT_SECONDS(Type.GAUGE, "Latest round-trip time to the peer.", "peer"),
   PEER_SENT_BYTES_TOTAL(Type.COUNTER, "Bytes of the messages sent to the peer.", "peer", "lane"),

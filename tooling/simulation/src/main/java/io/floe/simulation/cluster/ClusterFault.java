@@ -14,6 +14,8 @@ public enum ClusterFault {
   ONE_WAY_PARTITION,
   GROUP_PARTITION,
   SESSION_BROKEN,
+  CRASH_SIGNAL,
+  FALSE_CRASH_SIGNAL,
   CHANNEL_FULL,
   PROCESS_KILLED,
   POWER_LOST,
@@ -120,6 +122,10 @@ public enum ClusterFault {
         .filter(
             fault ->
                 special == ClusterSimulation.Special.ASSIGNMENTS || fault != PARTITION_REASSIGNED)
+        .filter(
+            fault ->
+                special == ClusterSimulation.Special.CRASH_SIGNALS
+                    || (fault != CRASH_SIGNAL && fault != FALSE_CRASH_SIGNAL))
         // It needs two crashes or a wipe and a crash, which are rare in these mild runs.
         .filter(
             fault -> special != ClusterSimulation.Special.HARD_SEALS || fault != SEAL_COUNTED_SHORT)

@@ -139,6 +139,8 @@ public final class ClusterSimulation {
     /// There are only three nodes, and seals start at the worst moments: while the writer is still
     /// writing, or when it goes down for a long time and a follower's replica is damaged.
     HARD_SEALS,
+    /// Nodes get crash signals for peers that have ended, and false ones for peers that are alive.
+    CRASH_SIGNALS,
     /// Transactional clients and committed readers run, and records are deleted as with [#TRIMS].
     /// See [ClusterTransactions].
     TRANSACTIONS

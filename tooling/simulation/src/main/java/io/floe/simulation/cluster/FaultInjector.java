@@ -34,6 +34,7 @@ final class FaultInjector {
   private final List<SimulatedHost> nodes;
   private final ClusterNetwork network;
   private final MetadataLog log;
+  private final CrashSignals crashSignals;
 
   FaultInjector(ClusterSimulation cluster) {
     this.cluster = cluster;
@@ -42,6 +43,7 @@ final class FaultInjector {
     nodes = cluster.nodes;
     network = cluster.network;
     log = cluster.log;
+    crashSignals = new CrashSignals(world, nodes, network);
   }
 
   private boolean strikes(int oneIn) {
@@ -106,6 +108,12 @@ final class FaultInjector {
     }
     if (plan.special() == ClusterSimulation.Special.HARD_SEALS && world.strikes(600)) {
       sealBehindTheWriter();
+    }
+    if (plan.special() == ClusterSimulation.Special.CRASH_SIGNALS) {
+      crashSignals.check();
+      if (strikes(100)) {
+        crashSignals.reject(anyone());
+      }
     }
     if (plan.special() == ClusterSimulation.Special.DRAINS && world.strikes(150)) {
       drainAnother();

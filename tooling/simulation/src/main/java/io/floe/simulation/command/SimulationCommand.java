@@ -48,14 +48,14 @@ import org.jspecify.annotations.Nullable;
 /// `--forced-seals`, `--written`, `--single-replica`, `--uninformed-writers`, `--moving-producers`,
 /// `--drains`, `--assignments`, `--hard-seals`, `--transactions` (of `--cluster`, see
 /// [ClusterSimulation.Special]), `--compaction` (of `--cluster`, alone or with one of those; its
-/// bugs are [CompactionBug]), `--quiet`.
+/// bugs are [CompactionBug]), `--crash-signals` (of `--raft` or `--cluster`), `--quiet`.
 public final class SimulationCommand {
   private static final String USAGE =
       "usage: [--raft | --cluster] --seed N | --seeds A..B [--steps N] [--crash-at N] [--bug NAME]"
           + " [--trace FILE] [--quiet]"
           + " [--trims | --forced-seals | --written | --uninformed-writers | --drains"
           + " | --single-replica | --assignments | --moving-producers | --hard-seals"
-          + " | --transactions]"
+          + " | --crash-signals | --transactions]"
           + " [--compaction]\n       "
           + ScaleCommand.OPTIONS;
 
@@ -156,6 +156,10 @@ public final class SimulationCommand {
         beSpecial(ClusterSimulation.Special.MOVING_PRODUCERS);
         continue;
       }
+      if (option.equals("--crash-signals")) {
+        beSpecial(ClusterSimulation.Special.CRASH_SIGNALS);
+        continue;
+      }
       if (option.equals("--hard-seals")) {
         beSpecial(ClusterSimulation.Special.HARD_SEALS);
         continue;
@@ -203,7 +207,7 @@ public final class SimulationCommand {
     if (isRaft && isCluster) {
       throw new IllegalArgumentException("--raft and --cluster are two simulations");
     }
-    if (special != ClusterSimulation.Special.NONE && !isCluster) {
+    if (special != ClusterSimulation.Special.NONE && !isCluster && !(isRaft && hasCrashSignals())) {
       throw new IllegalArgumentException(special + " is for --cluster");
     }
     if (isCompacted && (!isCluster || traceFile != null)) {
@@ -229,6 +233,10 @@ public final class SimulationCommand {
     if (bug != null && !namesOfBugs().contains(bug)) {
       throw new IllegalArgumentException("--bug " + bug + " is none of " + namesOfBugs());
     }
+  }
+
+  private boolean hasCrashSignals() {
+    return special == ClusterSimulation.Special.CRASH_SIGNALS;
   }
 
   private List<String> namesOfBugs() {
@@ -265,9 +273,10 @@ public final class SimulationCommand {
   private Ran simulate(long seed, @Nullable Consumer<String> story) {
     if (isRaft) {
       RaftBug planted = bug == null ? null : RaftBug.valueOf(bug);
-      RaftSimulation.Plan plan = new RaftSimulation.Plan(seed, steps, planted);
+      RaftSimulation.Plan plan = new RaftSimulation.Plan(seed, steps, planted, hasCrashSignals());
       RaftSimulation.Report report = withTrace(trace -> RaftSimulation.run(plan, story, trace));
-      return Ran.of(report.steps(), report.operations(), RaftFault.values(), report.faults());
+      return Ran.of(
+          report.steps(), report.operations(), RaftFault.of(hasCrashSignals()), report.faults());
     }
     if (isCompacted) {
       CompactionBug planted = bug == null ? CompactionBug.NONE : CompactionBug.valueOf(bug);
@@ -326,8 +335,11 @@ public final class SimulationCommand {
 
   /// The option that chooses the simulation.
   private String kind() {
+    if (isRaft) {
+      return hasCrashSignals() ? "--raft --crash-signals " : "--raft ";
+    }
     if (!isCluster) {
-      return isRaft ? "--raft " : "";
+      return "";
     }
     return switch (special) {
       case NONE -> "--cluster ";
@@ -339,6 +351,7 @@ public final class SimulationCommand {
       case DRAINS -> "--cluster --drains ";
       case ASSIGNMENTS -> "--cluster --assignments ";
       case HARD_SEALS -> "--cluster --hard-seals ";
+      case CRASH_SIGNALS -> "--cluster --crash-signals ";
       case TRANSACTIONS -> "--cluster --transactions ";
       case MOVING_PRODUCERS -> "--cluster --moving-producers ";
     };

@@ -58,6 +58,24 @@ class ClusterSimulationTest {
     }
   }
 
+  @Test
+  void losesNothingToTrueOrFalseCrashSignals() {
+    Map<ClusterFault, Long> faults = new EnumMap<>(ClusterFault.class);
+    for (long seed = 1; seed <= SPECIAL_SEEDS; seed++) {
+      ClusterSimulation.Plan plan =
+          new ClusterSimulation.Plan(seed, STEPS, null, ClusterSimulation.Special.CRASH_SIGNALS);
+      try {
+        ClusterSimulation.run(plan, null)
+            .faults()
+            .forEach((fault, count) -> faults.merge(fault, count, Long::sum));
+      } catch (BrokenInvariant broken) {
+        throw new AssertionError(plan.toString(), broken);
+      }
+    }
+    assertThat(faults.get(ClusterFault.CRASH_SIGNAL)).isGreaterThan(SPECIAL_SEEDS);
+    assertThat(faults.get(ClusterFault.FALSE_CRASH_SIGNAL)).isGreaterThan(SPECIAL_SEEDS);
+  }
+
   /// Records leave the front of the logs meanwhile: by users, and as retention does.
   @Test
   void keepsEveryPromiseWhileOldRecordsGo() {

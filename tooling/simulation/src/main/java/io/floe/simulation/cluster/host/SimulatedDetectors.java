@@ -38,7 +38,7 @@ public final class SimulatedDetectors {
   private final ClusterNetwork network;
   private final DeprioritizedNodes deprioritized = new DeprioritizedNodes(SPEED_UP);
 
-  /// Checks since each node was last heard, for the nodes that were ever heard.
+  /// Checks since each node was last heard, for the nodes heard since their last [#drop].
   private final Map<NodeId, Integer> silentChecks = new TreeMap<>();
 
   private Set<NodeId> reachable = Set.of();
@@ -74,6 +74,14 @@ public final class SimulatedDetectors {
     if (!reachableNow.equals(reachable)) {
       reachable = reachableNow;
       onChange.accept(new SealEvent.Reachable(reachableNow));
+    }
+  }
+
+  /// Ends the session with a peer until the next check that hears it.
+  public void drop(NodeId peer, Consumer<SealEvent> onChange) {
+    if (isHeard(peer)) {
+      silentChecks.remove(peer);
+      onChange.accept(new SealEvent.Session(peer, false));
     }
   }
 
