@@ -104,6 +104,12 @@ public interface SegmentStore extends AutoCloseable {
   /// thread. A footer that stays unreadable for some seconds counts as damaged.
   CompletionStage<byte[]> producerState(SegmentId segment);
 
+  /// Producer table of a [#seal] that has not completed yet; null if there is none. A seal may wait
+  /// for seconds during a failover.
+  default byte @Nullable [] producerStateOfPendingSeal(SegmentId segment) {
+    return null;
+  }
+
   /// Producer table at the base of a segment without a footer, as it was given when the segment was
   /// opened, or fenced before that. May read the disk on the calling thread.
   CompletionStage<byte[]> producerStateAtBase(SegmentId segment);

@@ -206,13 +206,7 @@ final class BulkServer {
   private void table(NodeId from, ReplicationMessage.FetchTable fetch) {
     byte[] table;
     try {
-      // Of a sealed segment there is the table at its end; each table says where it belongs.
-      table =
-          (store.status(fetch.segment()) == null
-                  ? store.producerState(fetch.segment())
-                  : store.producerStateAtBase(fetch.segment()))
-              .toCompletableFuture()
-              .join();
+      table = tableOf(fetch.segment());
     } catch (CompletionException | IllegalArgumentException e) {
       refuse(from, fetch, FetchRefused.Reason.NO_COPY, 0);
       return;
@@ -231,6 +225,20 @@ final class BulkServer {
         return;
       }
     }
+  }
+
+  /// Of a sealed segment there is the table at its end, also while its footer waits: the next
+  /// writer may need it. Each table says where it belongs.
+  private byte[] tableOf(SegmentId segment) {
+    byte[] pending = store.producerStateOfPendingSeal(segment);
+    if (pending != null) {
+      return pending;
+    }
+    return (store.status(segment) == null
+            ? store.producerState(segment)
+            : store.producerStateAtBase(segment))
+        .toCompletableFuture()
+        .join();
   }
 
   private void summary(NodeId from, ReplicationMessage.AskSummary ask) {

@@ -107,26 +107,7 @@ class BulkServerTest {
     SegmentStore store =
         fake(SegmentStore.class, (method, _) -> method.equals("reads") ? reads : null);
     try (ScriptedPeer target = new ScriptedPeer(dir)) {
-      BulkServer server =
-          new BulkServer(
-              store,
-              target.testedPlane(),
-              new ReadableEnds(),
-              Runnable::run,
-              _ -> {},
-              SELF.id(),
-              () -> state);
-      target
-          .testedPlane()
-          .owner(
-              fake(
-                  DataPlane.Owner.class,
-                  (method, arguments) -> {
-                    if (method.equals("onFetch")) {
-                      server.serve(PEER, (ReplicationMessage.OfSegment) arguments[1]);
-                    }
-                    return null;
-                  }));
+      serve(target, store, state);
       target.watch(sealed);
       assertThat(target.fetch(sealed, true)).isInstanceOf(ReplicationMessage.Fetched.class);
       assertThat(target.fetch(sealed, true))
@@ -135,6 +116,48 @@ class BulkServerTest {
               refused -> assertThat(refused.reason()).isEqualTo(FetchRefused.Reason.BUSY));
       assertThat(target.fetch(sealed, false)).isInstanceOf(ReplicationMessage.Fetched.class);
     }
+  }
+
+  /// A new writer without a replica of the segment waits for it.
+  @Test
+  void theTableAtTheEndIsGivenWhileTheFooterWaits(@TempDir Path dir) throws Exception {
+    byte[] atEnd = Finishing.emptyTable(5);
+    SegmentStore store =
+        fake(
+            SegmentStore.class,
+            (method, _) ->
+                switch (method) {
+                  case "producerStateOfPendingSeal" -> atEnd;
+                  case "status" -> null;
+                  default -> CompletableFuture.completedFuture(Finishing.emptyTable(0));
+                });
+    try (ScriptedPeer asking = new ScriptedPeer(dir)) {
+      serve(asking, store, MetadataState.EMPTY);
+      assertThat(asking.fetchTable(SEGMENT)).isEqualTo(atEnd);
+    }
+  }
+
+  private static void serve(ScriptedPeer target, SegmentStore store, MetadataState state) {
+    BulkServer server =
+        new BulkServer(
+            store,
+            target.testedPlane(),
+            new ReadableEnds(),
+            Runnable::run,
+            _ -> {},
+            SELF.id(),
+            () -> state);
+    target
+        .testedPlane()
+        .owner(
+            fake(
+                DataPlane.Owner.class,
+                (method, arguments) -> {
+                  if (method.equals("onFetch")) {
+                    server.serve(PEER, (ReplicationMessage.OfSegment) arguments[1]);
+                  }
+                  return null;
+                }));
   }
 
   /// Nodes may send one byte of the topic a second.

@@ -104,6 +104,13 @@ public final class ScriptedPeer implements AutoCloseable {
     return response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
+  /// Returns the tested node's producer table of a segment, or null if it gives none.
+  byte @Nullable [] fetchTable(SegmentId segment) throws Exception {
+    CompletableFuture<byte @Nullable []> table = new CompletableFuture<>();
+    peer.fetchTable(SELF.id(), segment, TIMEOUT, table::complete);
+    return table.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+  }
+
   /// Returns the next message of a type, skipping others.
   public <T extends ReplicationMessage> T next(Class<T> type) throws InterruptedException {
     while (true) {

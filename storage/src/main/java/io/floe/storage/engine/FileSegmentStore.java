@@ -22,6 +22,7 @@ import io.floe.storage.StoreTuning;
 import io.floe.storage.files.BootMarker;
 import io.floe.storage.files.FileAllocator;
 import io.floe.storage.files.FilePool;
+import io.floe.storage.files.GroupedTasks;
 import io.floe.storage.files.JournalAllocator;
 import io.floe.storage.files.MaintenanceThread;
 import io.floe.storage.files.OpenFileCache;
@@ -55,6 +56,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,6 +69,9 @@ import org.slf4j.LoggerFactory;
 /// Thread-safety: any thread.
 final class FileSegmentStore implements SegmentStore {
   private static final Logger LOG = LoggerFactory.getLogger(FileSegmentStore.class);
+
+  /// Seals in one task. Fences and new files wait for the task that is running.
+  private static final int GROUP_MAX = 16;
 
   private final StoreDirectory directory;
   private final StoreLayout layout;
@@ -84,9 +89,10 @@ final class FileSegmentStore implements SegmentStore {
   private final SegmentReader reader;
   private final Fencing fencing;
   private final SegmentDeleter deleter;
-  private final SegmentSealer sealer;
+  private final GroupedTasks<SegmentSealer.Request> seals;
   private final ReplicaInstaller installer;
   private final Scrubber scrubber;
+  private final Map<SegmentId, byte[]> pendingSeals = new ConcurrentHashMap<>();
 
   private List<RecoveredSegment> recovered;
   private volatile boolean isClosed;
@@ -136,7 +142,7 @@ final class FileSegmentStore implements SegmentStore {
     fencing = new Fencing(held, fences, marks, thread, layout, chunks, pool);
     deleter =
         new SegmentDeleter(layout, disk, thread, maintenance, allocator, pool, held, marks, fences);
-    sealer =
+    SegmentSealer sealer =
         new SegmentSealer(
             layout,
             disk,
@@ -159,6 +165,8 @@ final class FileSegmentStore implements SegmentStore {
             fences,
             this::pruneWhenIdle,
             chunks);
+    int groupMax = Math.min(GROUP_MAX, openFiles.budget().createdMax());
+    seals = new GroupedTasks<>(maintenance, groupMax, sealer::seal);
     scrubber = new Scrubber(layout, disk, maintenance, held, marks);
 
     thread.adopt(
@@ -319,7 +327,12 @@ final class FileSegmentStore implements SegmentStore {
     Fencing.requireDistinct(all);
 
     fencing.stop(all);
-    return maintenance.computeFirst(() -> fencing.fence(all, incarnation));
+    return maintenance.computeFirst(
+        () -> {
+          List<FenceAnswer> answers = fencing.fence(all, incarnation);
+          maintenance.served(all.size());
+          return answers;
+        });
   }
 
   @Override
@@ -345,17 +358,35 @@ final class FileSegmentStore implements SegmentStore {
   @Override
   public CompletionStage<Void> seal(SegmentId segment, long endOffset, byte[] producerState) {
     byte[] state = producerState.clone();
-    return maintenance.submit(() -> sealer.seal(segment, endOffset, state));
+    pendingSeals.putIfAbsent(segment, state);
+    return seals
+        .submit(segment, new SegmentSealer.Request(segment, endOffset, state))
+        .whenComplete((_, _) -> pendingSeals.remove(segment, state));
   }
 
   @Override
+  public byte @Nullable [] producerStateOfPendingSeal(SegmentId segment) {
+    byte[] state = pendingSeals.get(segment);
+    return state == null ? null : state.clone();
+  }
+
+  /// Recovery would recreate the segment, empty, from a saved fence. That fence is dropped after
+  /// the queued tasks, so that the empty replicas of a failover share one write.
+  @Override
   public CompletionStage<Void> delete(SegmentId segment) {
-    return maintenance.submit(
-        () -> {
-          thread.throwIfFailed();
-          installer.segmentDeleted(segment);
-          deleter.delete(segment);
-        });
+    return maintenance
+        .compute(
+            () -> {
+              thread.throwIfFailed();
+              installer.segmentDeleted(segment);
+              deleter.delete(segment);
+              return fences.isSaved(segment);
+            })
+        .thenCompose(
+            isFenceSaved ->
+                isFenceSaved
+                    ? maintenance.followUp(fences::prune)
+                    : CompletableFuture.completedFuture(null));
   }
 
   @Override

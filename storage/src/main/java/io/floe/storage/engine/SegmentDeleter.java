@@ -61,6 +61,7 @@ final class SegmentDeleter {
     this.fences = fences;
   }
 
+  /// Deletes a segment's files. The caller must prune its saved fence.
   void delete(SegmentId id) throws StoreException, IOException {
     StoredSegment segment = held.stored(id);
     if (segment == null) {
@@ -79,7 +80,7 @@ final class SegmentDeleter {
       if (tail != null) {
         allocator.close(tail);
       }
-      remove(segment);
+      removeFiles(segment);
     } finally {
       held.endLeaving(id);
     }
@@ -92,6 +93,14 @@ final class SegmentDeleter {
 
   /// Removes a segment that is marked as leaving and whose tail, if any, is closed.
   void remove(StoredSegment segment) throws StoreException, IOException {
+    removeFiles(segment);
+    if (fences.isSaved(segment.id)) {
+      // Recovery would recreate the segment, empty, from a saved fence.
+      fences.prune();
+    }
+  }
+
+  private void removeFiles(StoredSegment segment) throws StoreException, IOException {
     SegmentId id = segment.id;
     SegmentTail tail = held.tail(id);
     RecoveredTail recovered = held.recovered(id);
@@ -105,10 +114,7 @@ final class SegmentDeleter {
     deleteFiles(segment, isRecorded);
     halfDeleted.remove(id);
     marks.clearIfSpace(id);
-    if (fences.remove(id) || fences.isSaved(id)) {
-      // Recovery would recreate the segment, empty, from a saved fence.
-      fences.prune();
-    }
+    fences.remove(id);
   }
 
   /// Renames the footer or descriptor to `.deleted`, which stays until the data file is gone.

@@ -4,6 +4,7 @@ import io.floe.model.SegmentId;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.StoreException;
 import io.floe.storage.files.FileAllocator;
+import io.floe.storage.files.GroupedTasks.Member;
 import io.floe.storage.format.SegmentFooter;
 import io.floe.storage.format.SparseIndex;
 import io.floe.storage.format.StoreLayout;
@@ -12,15 +13,23 @@ import io.floe.storage.read.StoredSegment;
 import io.floe.storage.recovery.FenceTable;
 import io.floe.storage.recovery.MarkTable;
 import io.floe.storage.write.Disk;
+import io.floe.storage.write.FileReplacements;
 import io.floe.storage.write.HeldSegments;
 import io.floe.storage.write.RecoveredTail;
 import io.floe.storage.write.SegmentTail;
 import io.floe.storage.write.StoreThread;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// Seals segments: writes the footer, then drops the descriptor, the journal's records, the fence
-/// and the mark of doubt.
+/// and the mark of doubt. The segments of a group take each step together, and share its syncs.
 ///
 /// Thread-safety: the maintenance thread.
 final class SegmentSealer {
@@ -34,6 +43,18 @@ final class SegmentSealer {
   private final MarkTable marks;
   private final FenceTable fences;
   private final Runnable pruneWhenIdle;
+
+  record Request(
+      SegmentId segment,
+      long endOffset,
+      @SuppressWarnings("ArrayRecordComponent") byte[] producerState) {}
+
+  private record Sealing(
+      Member<Request> member, SegmentFooter footer, FileReplacements.Replacement file) {
+    SegmentId id() {
+      return footer.spec().id();
+    }
+  }
 
   SegmentSealer(
       StoreLayout layout,
@@ -58,28 +79,51 @@ final class SegmentSealer {
     this.pruneWhenIdle = pruneWhenIdle;
   }
 
-  void seal(SegmentId id, long endOffset, byte[] producerState) throws StoreException, IOException {
+  void seal(List<Member<Request>> group) throws StoreException {
     thread.throwIfFailed();
-    StoredSegment segment = held.stored(id);
-    if (segment == null) {
-      // An earlier seal found it empty and removed it.
-      return;
-    }
-    if (segment.isSealed()) {
-      requireSealedAt(id, endOffset);
-      return;
-    }
-    held.beginLeaving(id);
     try {
-      seal(segment, endOffset, producerState);
+      List<Sealing> sealing = writeFooters(group);
+      syncDirectories(sealing);
+      sealing.removeIf(each -> !each.member.attempt(() -> publish(each)));
+      release(sealing);
     } finally {
-      held.endLeaving(id);
+      group.forEach(member -> held.endLeaving(member.request().segment()));
     }
   }
 
-  private void seal(StoredSegment segment, long endOffset, byte[] producerState)
-      throws StoreException, IOException {
-    SegmentId id = segment.id;
+  /// Returns the segments whose footers are synced and have their names.
+  private List<Sealing> writeFooters(List<Member<Request>> group) {
+    List<Sealing> sealing = new ArrayList<>();
+    FileReplacements files = new FileReplacements(disk);
+    for (Member<Request> member : group) {
+      member.attempt(
+          () -> {
+            SegmentFooter footer = close(member.request());
+            if (footer != null) {
+              Path path = layout.footer(footer.spec().id());
+              sealing.add(new Sealing(member, footer, files.add(path, footer.encode())));
+            }
+          });
+    }
+    files.finish();
+    sealing.removeIf(each -> !each.member.attempt(each.file::check));
+    return sealing;
+  }
+
+  /// Ends a segment's appends. Returns its footer, or null if it needs none.
+  private @Nullable SegmentFooter close(Request request) throws StoreException, IOException {
+    SegmentId id = request.segment();
+    long endOffset = request.endOffset();
+    StoredSegment segment = held.stored(id);
+    if (segment == null) {
+      // An earlier seal found it empty and removed it.
+      return null;
+    }
+    if (segment.isSealed()) {
+      requireSealedAt(id, endOffset);
+      return null;
+    }
+    held.beginLeaving(id);
     SegmentTail tail = held.tail(id);
     RecoveredTail known = held.recovered(id);
     if (tail != null) {
@@ -98,24 +142,49 @@ final class SegmentSealer {
     }
     if (endOffset == spec.baseOffset()) {
       deleter.remove(segment);
-      return;
+      return null;
     }
-    SegmentFooter footer = footer(spec, endOffset, producerState);
-    disk.replace(layout.footer(id), footer.encode());
-    disk.syncDirectory(layout.segmentDirectory(id));
+    return footer(spec, endOffset, request.producerState());
+  }
+
+  private void syncDirectories(List<Sealing> sealing) throws StoreException {
+    Set<Path> directories = new LinkedHashSet<>();
+    sealing.forEach(each -> directories.add(layout.segmentDirectory(each.id())));
+    for (Path directory : directories) {
+      disk.syncDirectory(directory);
+    }
+  }
+
+  /// Shows readers the sealed segment, whose footer is durable.
+  private void publish(Sealing sealing) throws StoreException, IOException {
+    SegmentId id = sealing.id();
+    SegmentFooter footer = sealing.footer;
+    StoredSegment segment = stored(id);
     Disk.truncate(layout.log(id), segment.beginTruncation(footer.sizeBytes()));
-    boolean wasInDoubt = marks.forgetDoubt(id);
-    segment.show(spec.baseOffset(), endOffset, footer.sizeBytes(), footer.index());
+    if (marks.forgetDoubt(id)) {
+      pruneWhenIdle.run();
+    }
+    segment.show(
+        footer.spec().baseOffset(), footer.endOffset(), footer.sizeBytes(), footer.index());
     segment.becomeSealed();
     held.forgetTail(id);
-    // A crash before the next two steps is harmless, because the footer takes precedence.
+    // A crash before this step or the release is harmless, because the footer takes precedence.
     disk.delete(layout.open(id));
-    Disk.awaitValue(thread.release(id.value()));
-    // After the release: until then the journal may need the image of the last block.
-    segment.cache.becameFinal();
-    if (fences.remove(id) || wasInDoubt) {
-      // The footer supersedes both, so their files can be rewritten later.
-      pruneWhenIdle.run();
+  }
+
+  private void release(List<Sealing> sealed) throws StoreException {
+    List<CompletableFuture<Void>> releases =
+        sealed.stream().map(each -> thread.release(each.id().value())).toList();
+    for (CompletableFuture<Void> release : releases) {
+      Disk.awaitValue(release);
+    }
+    for (Sealing each : sealed) {
+      // After the release: until then the journal may need the image of the last block.
+      stored(each.id()).cache.becameFinal();
+      if (fences.remove(each.id())) {
+        // The footer supersedes a fence and a mark of doubt, so their files can be rewritten later.
+        pruneWhenIdle.run();
+      }
     }
   }
 

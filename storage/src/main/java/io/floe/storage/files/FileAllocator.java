@@ -17,12 +17,14 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,6 +55,13 @@ public final class FileAllocator implements MaintenanceThread.Duty {
 
   private static final int ZERO_WRITES_MAX = 8;
 
+  /// Files that grow by at most this much overlap their writes. After a failover hundreds of new
+  /// files do so at once.
+  private static final long SMALL_STEP_BYTES = 64L << 10;
+
+  /// As many bytes as [#ZERO_WRITES_MAX] full writes of zeros.
+  private static final int SMALL_STEPS_MAX = 32;
+
   private final StoreLayout layout;
   private final StoreTuning tuning;
   private final StoreThread thread;
@@ -66,6 +75,7 @@ public final class FileAllocator implements MaintenanceThread.Duty {
   private final ConcurrentLinkedQueue<SegmentTail> toPrepare = new ConcurrentLinkedQueue<>();
   private final Set<SegmentTail> withoutSpace = new LinkedHashSet<>();
   private final Set<Path> knownDirectories = new HashSet<>();
+  private final ArrayDeque<CompletableFuture<Integer>> smallSteps = new ArrayDeque<>();
   private long lastRetryNanos = System.nanoTime();
   private long fullSinceNanos = System.nanoTime() - FULL_NANOS;
   private int zeroWritesInFlight = 1;
@@ -176,6 +186,7 @@ public final class FileAllocator implements MaintenanceThread.Duty {
     long unwrittenFrom = Long.MAX_VALUE;
 
     boolean isRecycled;
+    boolean isSmallStep;
     @Nullable StoreException problem;
 
     Preparation(SegmentTail tail) {
@@ -200,11 +211,15 @@ public final class FileAllocator implements MaintenanceThread.Duty {
     List<Disk.Pending> syncs = new ArrayList<>();
     for (Preparation preparation : preparations) {
       awaitWrites(preparation);
+      if (preparation.isSmallStep && preparation.problem != null) {
+        growByWhatIsNeeded(preparation);
+      }
       if (preparation.problem == null) {
         startSync(preparation.temporary, syncs);
         startSync(preparation.grown, syncs);
       }
     }
+    smallSteps.clear();
     for (Disk.Pending sync : syncs) {
       Disk.check("sync", sync.file(), 0, Disk.await(sync.done()));
     }
@@ -217,9 +232,14 @@ public final class FileAllocator implements MaintenanceThread.Duty {
     for (Path directory : directories) {
       disk.syncDirectory(directory);
     }
+    int created = 0;
     for (Preparation preparation : preparations) {
+      if (preparation.problem == null && preparation.tail.state() == SegmentTail.State.NEW) {
+        created++;
+      }
       end(preparation);
     }
+    maintenance.served(created);
   }
 
   private void startSync(@Nullable StorageFile file, List<Disk.Pending> syncs) {
@@ -256,7 +276,7 @@ public final class FileAllocator implements MaintenanceThread.Duty {
     }
     switch (tail.state()) {
       case NEW -> beginNew(preparation);
-      case WARM -> grow(preparation);
+      case WARM -> grow(preparation, System.nanoTime() - fullSinceNanos < FULL_NANOS);
       case COLD -> openFiles.reopen(tail);
       case WAKING, CLOSED -> {
         // Nothing to prepare any more.
@@ -322,7 +342,8 @@ public final class FileAllocator implements MaintenanceThread.Duty {
     }
   }
 
-  private void grow(Preparation preparation) throws StoreException, IOException {
+  private void grow(Preparation preparation, boolean wasJustFull)
+      throws StoreException, IOException {
     SegmentTail tail = preparation.tail;
     StorageFile file = tail.file();
     long from = tail.allocatedBytes();
@@ -332,9 +353,10 @@ public final class FileAllocator implements MaintenanceThread.Duty {
     long step =
         AlignedMemory.roundUp(
             Math.clamp(from, least, SegmentFile.GROW_BYTES_MAX), Disk.BLOCK_BYTES);
-    boolean wasJustFull = System.nanoTime() - fullSinceNanos < FULL_NANOS;
     long to = wasJustFull ? needed : Math.max(needed, from + step);
-    if (!areGroupsLarge || to == needed || !allocate(preparation, file, from, to)) {
+    if (!areGroupsLarge && !wasJustFull && to - from <= SMALL_STEP_BYTES) {
+      startSmallStep(preparation, file, from, to);
+    } else if (!areGroupsLarge || to == needed || !allocate(preparation, file, from, to)) {
       try {
         growOrCut(file, from, to);
       } catch (StoreException e) {
@@ -349,6 +371,25 @@ public final class FileAllocator implements MaintenanceThread.Duty {
     // Synced here, so that the next commit does not pay for the new extents.
     preparation.grown = file;
     preparation.allocated = to;
+  }
+
+  private void startSmallStep(Preparation preparation, StorageFile file, long from, long to) {
+    if (smallSteps.size() == SMALL_STEPS_MAX) {
+      // Its preparation examines the result.
+      smallSteps.remove().exceptionally(_ -> 0).join();
+    }
+    CompletableFuture<Integer> written = disk.startWrite(file, from, Disk.zeros(to - from));
+    smallSteps.add(written);
+    preparation.writes.add(new Disk.Pending(file, to - from, written));
+    preparation.isSmallStep = true;
+  }
+
+  /// After a small step found no space. See [#growOrCut].
+  private void growByWhatIsNeeded(Preparation preparation) throws StoreException, IOException {
+    Disk.truncate(preparation.tail.file().path(), preparation.tail.allocatedBytes());
+    fullSinceNanos = System.nanoTime();
+    preparation.problem = null;
+    attempt(preparation, p -> grow(p, true));
   }
 
   /// Allocates blocks without writing zeros, which would double the writes of large groups (ADR

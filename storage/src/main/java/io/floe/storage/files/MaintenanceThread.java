@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The thread of a store that may block on the file system. It runs submitted tasks in order, and
 /// its [Duty]s after each task and at least once a second. An append that finds space ready never
-/// waits for it.
+/// waits for it. During a failover the tasks wait, and the duties go on: see [TaskHold].
 ///
 /// Errors: a submitted task fails its own future. A failure of anything else fails the store.
 ///
-/// Thread-safety: any thread, except [#whenIdle].
+/// Thread-safety: any thread, except where a method says otherwise.
 public final class MaintenanceThread {
   static final long IDLE_MILLIS = 1_000;
 
@@ -81,9 +81,16 @@ public final class MaintenanceThread {
   /// Runs before [#tasks], which holds a [#WAKE_UP] for each entry.
   private final ConcurrentLinkedQueue<Task> urgent = new ConcurrentLinkedQueue<>();
 
+  /// Taken from [#tasks] during a hold; they run before the rest.
+  private final ConcurrentLinkedQueue<Task> postponed = new ConcurrentLinkedQueue<>();
+
+  private final TaskHold hold = new TaskHold();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private @Nullable Task idleTask;
   private volatile boolean isStopping;
+
+  /// Of the last task that was queued in order, if a caller waits for it. Guarded by this.
+  private @Nullable CompletableFuture<Void> lastSubmitted;
 
   public MaintenanceThread(StoreThread storeThread) {
     this.storeThread = storeThread;
@@ -112,6 +119,19 @@ public final class MaintenanceThread {
       queue(submitted);
     }
     return submitted.done;
+  }
+
+  /// As [#submit], for the rest of a task's work: it also runs while the store is closing.
+  public CompletableFuture<Void> followUp(Task task) {
+    Submitted submitted = new Submitted(task, new CompletableFuture<>());
+    queue(submitted);
+    return submitted.done;
+  }
+
+  /// Whether nothing was submitted after the task for which [#submit] returned `done`.
+  @SuppressWarnings("ReferenceEquality")
+  synchronized boolean isLastSubmitted(CompletableFuture<Void> done) {
+    return done == lastSubmitted;
   }
 
   /// As [#submit], with a result.
@@ -153,6 +173,11 @@ public final class MaintenanceThread {
     idleTask = task;
   }
 
+  /// Reports that so many segments were just fenced or created together. This thread only.
+  public void served(int segments) {
+    hold.served(segments, System.nanoTime());
+  }
+
   boolean isStopping() {
     return isStopping;
   }
@@ -165,7 +190,10 @@ public final class MaintenanceThread {
   }
 
   private void queue(Task task) {
-    tasks.add(task);
+    synchronized (this) {
+      lastSubmitted = task instanceof Submitted submitted ? submitted.done : null;
+      tasks.add(task);
+    }
     if (ended.isDone()) {
       rejectQueued();
     }
@@ -173,7 +201,9 @@ public final class MaintenanceThread {
 
   private void rejectQueued() {
     Task task;
-    while ((task = urgent.poll()) != null || (task = tasks.poll()) != null) {
+    while ((task = urgent.poll()) != null
+        || (task = postponed.poll()) != null
+        || (task = tasks.poll()) != null) {
       if (task instanceof Submitted submitted) {
         submitted.reject();
       } else if (task instanceof Continued continued) {
@@ -184,9 +214,9 @@ public final class MaintenanceThread {
 
   private void run(List<Duty> duties) {
     try {
-      while (!isStopping || !tasks.isEmpty()) {
+      while (!isStopping || hasTasks()) {
         Task task = urgent.poll();
-        work(task != null ? task : tasks.poll(waitMillis(duties), TimeUnit.MILLISECONDS), duties);
+        work(task != null ? task : next(duties), duties);
       }
       for (Duty duty : duties) {
         duty.finish();
@@ -204,6 +234,29 @@ public final class MaintenanceThread {
     }
   }
 
+  private boolean hasTasks() {
+    return !postponed.isEmpty() || !tasks.isEmpty();
+  }
+
+  /// The next task in order, or null if only the duties are to run.
+  @SuppressWarnings("ReferenceEquality")
+  private @Nullable Task next(List<Duty> duties) throws InterruptedException {
+    long now = System.nanoTime();
+    if (!hasTasks()) {
+      hold.queueEmpty(now);
+    }
+    long waitNanos = TimeUnit.MILLISECONDS.toNanos(waitMillis(duties));
+    long holdNanos = isStopping ? 0 : hold.leftNanos(now);
+    if (holdNanos == 0) {
+      return postponed.isEmpty() ? tasks.poll(waitNanos, TimeUnit.NANOSECONDS) : postponed.poll();
+    }
+    Task task = tasks.poll(Math.min(waitNanos, holdNanos), TimeUnit.NANOSECONDS);
+    if (task != null && task != WAKE_UP) {
+      postponed.add(task);
+    }
+    return null;
+  }
+
   private static long waitMillis(List<Duty> duties) {
     long millis = IDLE_MILLIS;
     for (Duty duty : duties) {
@@ -218,7 +271,7 @@ public final class MaintenanceThread {
         task.run();
       }
       Task idle = idleTask;
-      if (idle != null && tasks.isEmpty()) {
+      if (idle != null && !hasTasks()) {
         idleTask = null;
         idle.run();
       }

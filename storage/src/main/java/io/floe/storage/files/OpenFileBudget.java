@@ -24,8 +24,8 @@ public record OpenFileBudget(int writtenMax) {
     return Math.max(READ_MIN, writtenMax / 2);
   }
 
-  /// Segments that are created together, each with a second file open for a moment.
-  int createdMax() {
+  /// Segments that are created or sealed together, each with a second file open for a moment.
+  public int createdMax() {
     return Math.max(1, writtenMax / 8);
   }
 

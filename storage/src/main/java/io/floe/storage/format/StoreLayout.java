@@ -2,6 +2,7 @@ package io.floe.storage.format;
 
 import io.floe.model.SegmentId;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.OptionalLong;
 
 /// Where a store keeps what.
@@ -89,7 +90,7 @@ public record StoreLayout(Path directory) {
   }
 
   public Path segmentDirectory(SegmentId id) {
-    return segments().resolve(String.format("%02x", (id.value() >>> 8) & 0xFF));
+    return segments().resolve(HexFormat.of().toHexDigits((byte) (id.value() >>> 8)));
   }
 
   public Path log(SegmentId id) {

@@ -25,6 +25,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,11 +99,16 @@ public final class Fencing {
       for (FenceRequest request : requests) {
         refusals.add(refusal(request));
       }
+      SortedMap<Long, List<SegmentId>> newByAttempt = new TreeMap<>();
       for (int i = 0; i < requests.size(); i++) {
-        if (refusals.get(i) == null) {
-          note(requests.get(i));
+        FenceRequest request = requests.get(i);
+        if (refusals.get(i) == null && note(request)) {
+          newByAttempt
+              .computeIfAbsent(request.attempt(), _ -> new ArrayList<>())
+              .add(request.spec().id());
         }
       }
+      newByAttempt.forEach(Fencing::log);
       for (int i = 0; i < requests.size(); i++) {
         SegmentTail tail = held.tail(requests.get(i).spec().id());
         if (refusals.get(i) == null && tail != null) {
@@ -139,8 +146,17 @@ public final class Fencing {
     return null;
   }
 
-  /// Brings the fence into memory; makes the segment if it is not here.
-  private void note(FenceRequest request) {
+  /// One line for all: a line for each of a failover's segments would delay their fences.
+  private static void log(long attempt, List<SegmentId> segments) {
+    LOG.atInfo()
+        .addKeyValue("attempt", attempt)
+        .addKeyValue("segments", segments)
+        .log("segments fenced");
+  }
+
+  /// Brings the fence into memory; makes the segment if it is not here. Returns whether the fence
+  /// is new.
+  private boolean note(FenceRequest request) {
     SegmentId id = request.spec().id();
     if (held.stored(id) == null) {
       StoredSegment stored = new StoredSegment(id, layout.log(id), new TailCache(pool));
@@ -148,17 +164,15 @@ public final class Fencing {
       held.add(RecoveredTail.empty(request.spec(), request.producerStateAtBase(), stored));
     }
     Fence known = fences.of(id);
-    if (known == null || known.attempt() < request.attempt()) {
+    boolean isNew = known == null || known.attempt() < request.attempt();
+    if (isNew) {
       fences.put(entry(request));
-      LOG.atInfo()
-          .addKeyValue("segment", id)
-          .addKeyValue("attempt", request.attempt())
-          .log("segment fenced");
     }
     SegmentTail tail = held.tail(id);
     if (tail != null) {
       tail.fence(new Fence(id, request.attempt()));
     }
+    return isNew;
   }
 
   /// A segment without bytes may have no file: then the entry is all that the next opening finds.

@@ -34,7 +34,7 @@ public final class Disk {
   /// One at a time: a flush waits for what the disk has in hand, so commits would wait for more.
   /// With four pieces of 1 MiB in flight the slowest hundredth of small appends to 16 segments took
   /// 11 ms, with one of these 2.5 ms.
-  private static final int PIECE_BYTES = 256 << 10;
+  static final int PIECE_BYTES = 256 << 10;
 
   private static final int READ_BYTES = 4 << 20;
 

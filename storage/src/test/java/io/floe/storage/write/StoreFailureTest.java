@@ -397,6 +397,21 @@ class StoreFailureTest {
     }
   }
 
+  /// Small steps are written together, and their failure is noticed later.
+  @Test
+  void aSmallFileUsesTheSpaceThatIsLessThanItsNextStep() throws Exception {
+    FaultyIo io = faulty();
+    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> io)) {
+      TestLog log = TestLog.open(store, TestLog.spec(1));
+      log.append(TestLog.batch(10, 0, 1));
+      log.awaitDurable();
+      // The file has 16 KiB, and would double.
+      io.limitSpace(12 << 10);
+      assertThat(log.reserve(20 << 10)).isEqualTo(OpenSegment.Space.READY);
+      assertThat(directory.resolve("store/segments/00/1.log")).hasSize(24 << 10);
+    }
+  }
+
   @Test
   void pooledFilesGiveWayToAppendsAndToTheNextOpening() throws Exception {
     FaultyIo io = faulty();

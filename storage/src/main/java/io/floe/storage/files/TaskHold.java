@@ -1,0 +1,46 @@
+package io.floe.storage.files;
+
+/// When the queued tasks of the [MaintenanceThread] must wait.
+///
+/// A failover fences many segments, and then creates as many. Producers wait for both. Nobody waits
+/// for the footers and deletions that it also queues, so those are held until the bursts have
+/// ended. After the longest hold, no burst counts until the queue has been empty.
+///
+/// Units: nanoseconds of a monotonic clock. Thread-safety: none.
+final class TaskHold {
+  /// The fewest segments in one step that count as a burst.
+  static final int BURST_SEGMENTS = 32;
+
+  /// Covers the commit of the seals, and the time until clients have found the new writers.
+  static final long QUIET_NANOS = 1_000_000_000L;
+
+  static final long HOLD_NANOS_MAX = 10_000_000_000L;
+
+  /// Whether a task may have been held since the queue was last empty.
+  private boolean isBehind;
+
+  private long sinceNanos;
+  private long untilNanos;
+
+  /// So many segments were just fenced or created together.
+  void served(int segments, long nowNanos) {
+    if (segments < BURST_SEGMENTS) {
+      return;
+    }
+    if (!isBehind) {
+      isBehind = true;
+      sinceNanos = nowNanos;
+    }
+    untilNanos = sinceNanos + Math.min(nowNanos - sinceNanos + QUIET_NANOS, HOLD_NANOS_MAX);
+  }
+
+  /// How much longer tasks must wait; 0 if they may run.
+  long leftNanos(long nowNanos) {
+    return isBehind ? Math.max(0, untilNanos - nowNanos) : 0;
+  }
+
+  /// No task is waiting.
+  void queueEmpty(long nowNanos) {
+    isBehind = leftNanos(nowNanos) > 0;
+  }
+}
