@@ -1,6 +1,7 @@
 package io.floe.actors.partition;
 
 import io.floe.actors.replication.Finishing;
+import io.floe.actors.replication.FollowedProducers;
 import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.StartupRecovery;
 import io.floe.model.SegmentId;
@@ -43,9 +44,9 @@ public final class Footers implements Finishing {
   private final OutcomeLists outcomes;
   private volatile boolean isStopped;
 
-  /// When the last copy that was to be finished has been read. One after another: all headers of a
-  /// segment are read for its footer, and after a fail-over the new writers' producer tables are
-  /// loaded by the same threads.
+  /// When the last copy that was to be finished has been read. One after another: a replay reads
+  /// all headers of a segment, and after a fail-over the new writers' producer tables are loaded by
+  /// the same threads.
   private CompletableFuture<Boolean> read = CompletableFuture.completedFuture(true);
 
   /// @param self this node's store
@@ -109,13 +110,21 @@ public final class Footers implements Finishing {
   }
 
   @Override
+  public FollowedProducers followed() {
+    return tables.followed();
+  }
+
+  @Override
   public CompletionStage<@Nullable Void> finish(
       SegmentId segment, long endOffset, long digest, byte @Nullable [] tableAtBase) {
     return afterOthers(
             () -> {
               try {
                 refuseOther(segment, endOffset, digest);
-                return tableAtEnd(segment, endOffset, tableAtBase).encode();
+                byte[] followed = followed().encodeAt(segment, endOffset);
+                return followed != null
+                    ? followed
+                    : tableAtEnd(segment, endOffset, tableAtBase).encode();
               } catch (StoreException | Differs e) {
                 throw new CompletionException(e);
               }

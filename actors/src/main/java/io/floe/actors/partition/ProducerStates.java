@@ -1,5 +1,6 @@
 package io.floe.actors.partition;
 
+import io.floe.actors.replication.FollowedProducers;
 import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.StartupRecovery;
 import io.floe.model.SegmentId;
@@ -36,6 +37,9 @@ import org.slf4j.LoggerFactory;
 /// producers cannot be known any more. Any other failure of a read is not: a table that forgot
 /// readable batches would let duplicates in.
 ///
+/// A node that followed a segment to its end has the table in memory ([FollowedProducers]), and
+/// reads nothing.
+///
 /// A rewritten segment no longer has the batches that the table follows from, so only its footer
 /// counts. If no replica has an intact one, the producers before its end are forgotten.
 ///
@@ -56,6 +60,7 @@ final class ProducerStates {
   private final PeerProducerStates others;
   private final Executor mayBlock;
   private final Executor later;
+  private final FollowedProducers followed = new FollowedProducers();
 
   /// Left-over segments that have no footer yet.
   private final ConcurrentHashMap<SegmentId, LeftOver> startupRecovery = new ConcurrentHashMap<>();
@@ -88,6 +93,10 @@ final class ProducerStates {
     this.others = others;
     this.mayBlock = mayBlock;
     this.later = later;
+  }
+
+  FollowedProducers followed() {
+    return followed;
   }
 
   void add(StartupRecovery.Finish leftOver, byte[] tableAtBase) {
@@ -124,6 +133,13 @@ final class ProducerStates {
   /// The table at the end of the segment before the one at index `last`; belongs to the caller.
   CompletionStage<ProducerState> atEndOfBefore(PartitionRecord partition, int last) {
     SegmentRecord before = partition.chain().get(last - 1);
+    byte[] inMemory =
+        before.state() instanceof SegmentState.Sealed sealed
+            ? followed.encodeAt(before.id(), sealed.endOffset())
+            : null;
+    if (inMemory != null) {
+      return CompletableFuture.completedFuture(ProducerState.decode(inMemory));
+    }
     List<ReplicaId> holders =
         before.state() instanceof SegmentState.Sealed sealed ? sealed.replicas() : List.of();
     List<ReplicaId> elsewhere = holders.stream().filter(holder -> !holder.equals(self)).toList();

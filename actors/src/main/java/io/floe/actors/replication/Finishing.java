@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: any thread.
 public interface Finishing {
 
+  /// Where replicas keep their producer state, so that [#finish] and the next writer need not read
+  /// their segments.
+  FollowedProducers followed();
+
   /// Drops what lies past `endOffset` and writes the footer, as often as the disk is full.
   ///
   /// @param digest that the copy must have at `endOffset`

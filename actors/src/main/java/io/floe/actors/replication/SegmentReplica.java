@@ -73,6 +73,9 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
   /// Known here only when the store does not keep it with the segment.
   private byte @Nullable [] tableAtBase;
 
+  /// The producer state at the accepted end. Null for a replica that had batches when it started.
+  private FollowedProducers.@Nullable Followed producers;
+
   /// The bytes of the event that the core judges.
   private @Nullable ByteBuffer judged;
 
@@ -177,6 +180,14 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     shared.readable().forget(segment.id());
     waitingForRoom.forEach(SegmentReplica::release);
     waitingForRoom.clear();
+    dropProducers();
+  }
+
+  private void dropProducers() {
+    if (producers != null) {
+      producers.close();
+      producers = null;
+    }
   }
 
   /// What is left of the actor for a moment: what is still on its way here holds memory of the
@@ -424,6 +435,10 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     } else {
       tableAtBase = table.length == 0 ? null : table;
     }
+    if (core.acceptedEnd() == segment.baseOffset()) {
+      dropProducers();
+      producers = shared.finishing().followed().follow(segment.id(), segment.baseOffset(), table);
+    }
     step(new ReplicaEvent.Prepared());
   }
 
@@ -525,6 +540,9 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
       if (hasTransactional(bytes)) {
         transactionalEnd = endOffset;
       }
+      if (producers != null) {
+        producers.append(bytes);
+      }
       if (core.fencedAttempt() > 0) {
         open.appendRecovery(core.fencedAttempt(), bytes, baseOffset);
       } else {
@@ -605,6 +623,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
 
     @Override
     public void awaitRepair(long from, boolean isFinal) {
+      dropProducers();
       host.tell(new ReplicaHost.RepairWanted(segment, from, isFinal));
     }
 

@@ -110,6 +110,25 @@ class FootersTest {
     }
   }
 
+  /// This store cannot be read.
+  @Test
+  void aFollowedReplicaGetsItsFooterWithoutAReplay() {
+    FakeStore store = new FakeStore();
+    Footers footers =
+        new Footers(
+            store,
+            new ReplicaId(new NodeId(1), new StoreIncarnation(1)),
+            (from, segment, onTable) -> onTable.accept(null),
+            Runnable::run,
+            failure -> {});
+    footers
+        .followed()
+        .follow(SPEC.id(), 0, Finishing.emptyTable(0))
+        .append(MarkerBatch.build(7, (short) 0, false, 0, 0));
+    footers.finish(SPEC.id(), 1, 0, null).toCompletableFuture().join();
+    assertThat(store.calls()).containsExactly("seal " + SPEC.id() + " at 1");
+  }
+
   /// The threads are also those that load the producer tables of new writers.
   @Test
   void copiesAreFinishedOneAfterAnother() {

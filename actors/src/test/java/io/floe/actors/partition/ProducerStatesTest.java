@@ -15,6 +15,8 @@ import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.batch.BatchBuilder;
+import io.floe.model.batch.Compression;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
@@ -43,6 +45,7 @@ class ProducerStatesTest {
 
   private final List<NodeId> asked = new ArrayList<>();
   private MetadataState state = MetadataState.EMPTY;
+  private int followedRecords;
 
   private void apply(MetadataCommand command) {
     for (MetadataEvent event :
@@ -56,6 +59,20 @@ class ProducerStatesTest {
   void whatCannotBeMadeHereComesFromAnotherCopy() throws Exception {
     assertThat(loaded(Finishing.emptyTable(5)).get(60, TimeUnit.SECONDS).endOffset()).isEqualTo(5);
     assertThat(asked).containsExactly(new NodeId(2));
+  }
+
+  @Test
+  void aFollowerThatHasReachedTheSealsEndAsksNobody() throws Exception {
+    followedRecords = 5;
+    assertThat(loaded(null).get(60, TimeUnit.SECONDS).epochOf(7)).isEqualTo((short) 3);
+    assertThat(asked).isEmpty();
+  }
+
+  /// Its state has a batch that the seal dropped.
+  @Test
+  void aFollowerBeyondTheSealsEndDoesNotUseItsState() throws Exception {
+    followedRecords = 6;
+    assertThat(loaded(Finishing.emptyTable(5)).get(60, TimeUnit.SECONDS).producerCount()).isZero();
   }
 
   /// Whoever has the other copy may be the one that died: appends wait for this.
@@ -165,6 +182,17 @@ class ProducerStatesTest {
               },
               ForkJoinPool.commonPool(),
               ForkJoinPool.commonPool());
+      if (followedRecords > 0) {
+        BatchBuilder batch =
+            new BatchBuilder(Compression.NONE, 1 << 10).begin(0).producer(7, (short) 3, 0);
+        for (int i = 0; i < followedRecords; i++) {
+          batch.append(1, null, null);
+        }
+        tables
+            .followed()
+            .follow(opened.last().id(), 0, Finishing.emptyTable(0))
+            .append(batch.build());
+      }
       CompletableFuture<ProducerState> table =
           tables.atBaseOfLast(Objects.requireNonNull(state.partition(id))).toCompletableFuture();
       // Before the store is closed.

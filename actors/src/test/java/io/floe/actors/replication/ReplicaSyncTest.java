@@ -232,6 +232,33 @@ class ReplicaSyncTest {
   }
 
   @Test
+  void aFollowerKeepsItsProducerStateUntilItsFooterIsSynced() throws Exception {
+    ActorRef<ReplicaCommand> replica = followerWithTheBatch();
+    syncs.hold(file -> file.getFileName().toString().startsWith(id + "."));
+    replica.tell(
+        new ReplicaCommand.Event(new ReplicaEvent.SealedApplied(1, digest, Disposition.FINAL)));
+    syncs.awaitHeld();
+    assertThat(footers.followed().encodeAt(id, 1)).isEqualTo(Finishing.emptyTable(1));
+
+    syncs.release();
+    host.expectMessageClass(ReplicaHost.Done.class, TIMEOUT);
+    assertThat(footers.followed().encodeAt(id, 1)).isNull();
+  }
+
+  @Test
+  void recoveryWritesAdvanceTheProducerStateAndAShortReplicaFreesIt() throws Exception {
+    ActorRef<ReplicaCommand> replica = follower();
+    peer.send(new Recover(segment, ATTEMPT, 1, digest, OTHER.id()));
+    answerFetch();
+    peer.next(Recovered.class);
+    assertThat(footers.followed().encodeAt(id, 1)).isEqualTo(Finishing.emptyTable(1));
+
+    replica.tell(new ReplicaCommand.Event(new ReplicaEvent.SealedApplied(2, 0, Disposition.FINAL)));
+    host.expectMessageClass(ReplicaHost.RepairWanted.class, TIMEOUT);
+    assertThat(footers.followed().encodeAt(id, 1)).isNull();
+  }
+
+  @Test
   void repairedReplicaIsProposedAfterItsSync() throws Exception {
     BlockingQueue<MetadataCommand> proposed = new LinkedBlockingQueue<>();
     ActorRef<Runnable> repairer = KIT.spawn(runner());

@@ -135,6 +135,11 @@ public final class OutcomeList {
     return open.size();
   }
 
+  /// The number of open transactions and outcomes.
+  public int entries() {
+    return open.size() + outcomes.size();
+  }
+
   /// Where the producer's open transaction begins, or -1.
   public long firstOffsetOf(long producerId) {
     return open.isEmpty() ? -1 : open.getOrDefault(producerId, -1L);

@@ -3,6 +3,7 @@ package io.floe.simulation.cluster.replica;
 import io.floe.consensus.replication.core.replica.ReplicaCore;
 import io.floe.consensus.replication.core.replica.ReplicaEffects;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
+import io.floe.consensus.replication.core.replica.ReplicaProducers;
 import io.floe.consensus.replication.core.replica.ReplicaStart;
 import io.floe.consensus.replication.core.replica.ReplicaState;
 import io.floe.consensus.replication.message.ReplicationMessage;
@@ -19,6 +20,7 @@ import io.floe.simulation.cluster.disk.StoredBatch;
 import io.floe.simulation.cluster.history.ClusterHistory;
 import io.floe.simulation.cluster.host.ClusterNetwork.Payload;
 import io.floe.simulation.cluster.host.SimulatedHost;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +32,11 @@ public final class ReplicaShell implements ReplicaEffects {
   private final World<ClusterFault> world;
   public final SegmentDescription segment;
   public final ReplicaCore core;
+  private final boolean isWriterHere;
   private List<StoredBatch> incoming = List.of();
+
+  /// Null for a replica that had batches when it started.
+  private @Nullable ReplicaProducers producers;
 
   /// The attempt whose recovery is on its way, 0 for appends.
   private long recoveryAttempt;
@@ -45,6 +51,7 @@ public final class ReplicaShell implements ReplicaEffects {
       SimulatedHost node, SegmentDescription segment, boolean isWriterHere, ReplicaStart start) {
     this.node = node;
     this.segment = segment;
+    this.isWriterHere = isWriterHere;
     world = node.world;
     core =
         new ReplicaCore(
@@ -161,6 +168,9 @@ public final class ReplicaShell implements ReplicaEffects {
     byte[] used = node.bugs.asBug(table, segment.baseOffset());
     node.history.tableLoaded(segment, used);
     node.store().putTable(file, used);
+    if (core.acceptedEnd() == segment.baseOffset()) {
+      producers = new ReplicaProducers(used, segment.baseOffset());
+    }
   }
 
   @Override
@@ -173,6 +183,9 @@ public final class ReplicaShell implements ReplicaEffects {
     }
     for (StoredBatch batch : incoming) {
       node.store().append(file, batch);
+      if (producers != null) {
+        producers.append(batch.info(), batch.baseOffset());
+      }
     }
   }
 
@@ -269,6 +282,7 @@ public final class ReplicaShell implements ReplicaEffects {
 
   @Override
   public void finish(long endOffset, long digest) {
+    checkProducers(endOffset);
     node.store()
         .finish(
             file(),
@@ -283,6 +297,20 @@ public final class ReplicaShell implements ReplicaEffects {
                       step(isWhole ? new ReplicaEvent.Finished() : new ReplicaEvent.Unfinished());
                       node.forgetIfDone(this);
                     }));
+  }
+
+  /// A real node uses this state instead of a replay, for the footer and the next writer.
+  private void checkProducers(long endOffset) {
+    // The batches of a writer on this node do not pass through its replica.
+    if (producers != null && !isWriterHere) {
+      byte[] replayed = endOffset == core.acceptedEnd() ? file().tableAt(endOffset).encode() : null;
+      ClusterHistory.check(
+          Arrays.equals(producers.encodeAt(endOffset), replayed),
+          "I18 ProducerStateExact",
+          "%s kept a producer state that differs from the replay of %s",
+          node,
+          file());
+    }
   }
 
   @Override
