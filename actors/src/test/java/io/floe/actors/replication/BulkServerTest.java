@@ -133,6 +133,7 @@ class BulkServerTest {
                 });
     try (ScriptedPeer asking = new ScriptedPeer(dir)) {
       serve(asking, store, MetadataState.EMPTY);
+      asking.watch(SEGMENT);
       assertThat(asking.fetchTable(SEGMENT)).isEqualTo(atEnd);
     }
   }
