@@ -110,23 +110,26 @@ class FootersTest {
     }
   }
 
-  /// This store cannot be read.
+  /// A replay would fail: the store has no table at this replica's base.
   @Test
-  void aFollowedReplicaGetsItsFooterWithoutAReplay() {
-    FakeStore store = new FakeStore();
-    Footers footers =
-        new Footers(
-            store,
-            new ReplicaId(new NodeId(1), new StoreIncarnation(1)),
-            (from, segment, onTable) -> onTable.accept(null),
-            Runnable::run,
-            failure -> {});
-    footers
-        .followed()
-        .follow(SPEC.id(), 0, Finishing.emptyTable(0))
-        .append(MarkerBatch.build(7, (short) 0, false, 0, 0));
-    footers.finish(SPEC.id(), 1, 0, null).toCompletableFuture().join();
-    assertThat(store.calls()).containsExactly("seal " + SPEC.id() + " at 1");
+  void aFollowedReplicaGetsItsFooterWithoutAReplay() throws Exception {
+    try (SegmentStore store = SegmentStores.open(StoreSettings.of(dir))) {
+      store.fence(List.of(new FenceRequest(SPEC, 1, new byte[0]))).toCompletableFuture().join();
+      ByteBuffer marker = MarkerBatch.build(7, (short) 0, false, 0, 0);
+      fill(store, marker);
+      Footers footers =
+          new Footers(
+              store,
+              new ReplicaId(new NodeId(1), store.incarnation()),
+              (from, segment, onTable) -> onTable.accept(null),
+              Runnable::run,
+              failure -> {});
+      footers.followed().follow(SPEC.id(), 100, Finishing.emptyTable(100)).append(marker);
+      long digest = Objects.requireNonNull(store.status(SPEC.id())).digest();
+      footers.finish(SPEC.id(), 101, digest, null).toCompletableFuture().join();
+      assertThat(store.producerState(SPEC.id()).toCompletableFuture().join())
+          .isEqualTo(footers.followed().encodeAt(SPEC.id(), 101));
+    }
   }
 
   /// The threads are also those that load the producer tables of new writers.
