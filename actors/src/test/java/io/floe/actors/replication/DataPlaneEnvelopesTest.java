@@ -268,7 +268,9 @@ class DataPlaneEnvelopesTest {
             SELF.replica(),
             SELF.writer(),
             new FenceGroups(store),
-            fake(Finishing.class, (_, _) -> null),
+            fake(
+                Finishing.class,
+                (method, _) -> method.equals("followed") ? new FollowedProducers() : null),
             new ReadableEnds(),
             Runnable::run,
             () -> FeatureLevel.HIGHEST,
