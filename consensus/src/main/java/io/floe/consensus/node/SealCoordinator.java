@@ -64,8 +64,7 @@ public final class SealCoordinator {
 
   /// Timing of the coordinator.
   ///
-  /// @param planIntervalNanos a plan scans every partition, so it repeats no more often than this
-  ///   unless something changed
+  /// @param planIntervalNanos a plan repeats no more often than this unless something changed
   /// @param recheckNanos delay before a sealer whose proposal is unanswered reads the metadata
   public record Settings(
       SealTriggers.Settings triggers,
@@ -393,6 +392,7 @@ public final class SealCoordinator {
 
   private void onApplied(SealEvent.Applied applied) {
     directory.applied(applied.state(), applied.events());
+    armed.applied(applied.state(), applied.events());
     publish();
     for (MetadataEvent event : applied.events()) {
       switch (event) {
