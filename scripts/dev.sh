@@ -21,6 +21,8 @@ Tasks for contributors; each prints the command that it runs.
                           one run with its story; --seeds A..B counts; --bug NAME plants a bug;
                           --trace FILE (with --raft, --cluster) writes what was done;
                           --cluster --transactions adds transactions, and --compaction a compacted topic
+  sim --scale [--nodes N] [--partitions N]
+                          the costs of a cluster of 100 nodes and 100,000 partitions (some minutes)
   sim                     the tests of the simulations
   spec [CONFIG...]        the TLA+ specification, large configurations (spec/README.md)
   spec trace FILE         checks a trace of Raft nodes, or of a partition, against the specification
@@ -104,7 +106,10 @@ command_dev() {
       [[ $1 != [0-9]* ]] || set -- --seed "$@"
       maven_shown -q compile dependency:build-classpath -pl tooling/simulation -am \
         -Dmdep.outputFile=target/dev-classpath
-      "$FOUND_JDK/bin/java" \
+      local -a heap=()
+      # A hundred simulated nodes keep about 2.5 GiB live.
+      [[ " $* " != *" --scale "* ]] || heap=(-Xms6g -Xmn1g -XX:+UseSerialGC)
+      "$FOUND_JDK/bin/java" "${heap[@]}" \
         -cp "$CHECKOUT/tooling/simulation/target/classes:$(<"$CHECKOUT/tooling/simulation/target/dev-classpath")" \
         io.floe.simulation.command.SimulationCommand "$@"
       ;;

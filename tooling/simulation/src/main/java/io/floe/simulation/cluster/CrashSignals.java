@@ -1,7 +1,6 @@
 package io.floe.simulation.cluster;
 
 import io.floe.consensus.node.CrashDetector;
-import io.floe.consensus.node.SealEvent;
 import io.floe.simulation.World;
 import io.floe.simulation.cluster.host.ClusterNetwork;
 import io.floe.simulation.cluster.host.SimulatedHost;
@@ -85,12 +84,10 @@ final class CrashSignals {
   private void signal(SimulatedHost node, SimulatedHost peer) {
     world.count(peer.isUp() ? ClusterFault.FALSE_CRASH_SIGNAL : ClusterFault.CRASH_SIGNAL);
     world.tell(() -> node + ": crash signal for " + peer);
-    node.session(peer.id, false);
     if (peer.isUp()) {
       world.after(1, peer.inThisLife(() -> peer.session(node.id, false)));
       world.after(2, node.inThisLife(() -> node.connect(peer)));
     }
-    node.livenessView().drop(peer.nodeId(), node.seals()::step);
-    node.seals().step(new SealEvent.CrashSignal(node.livenessView().heard()));
+    node.crashSignal(peer);
   }
 }

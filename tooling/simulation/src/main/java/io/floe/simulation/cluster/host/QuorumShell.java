@@ -129,6 +129,10 @@ final class QuorumShell implements QuorumHost {
     member().receive(message, world.nowNanos());
   }
 
+  void crashSignal(NodeId peer) {
+    member().crashSignal(peer);
+  }
+
   /// Proposes a command. The node applies its entry before the decision arrives.
   void propose(MetadataCommand command, Consumer<? super Decision> onDecided) {
     String problem =

@@ -453,7 +453,7 @@ public final class SimulatedHost implements ClusterStore.Listener {
     crash(true);
   }
 
-  /// Loses power, and stays down until [#start] is called.
+  /// Loses power, and stays down until [#start] is called. Its peers get no [#crashSignal].
   public void powerOff() {
     down();
     store.losePower();
@@ -532,6 +532,16 @@ public final class SimulatedHost implements ClusterStore.Listener {
     }
     for (WriterShell writer : List.copyOf(writing.writers.values())) {
       writer.session(peer, isOpen);
+    }
+  }
+
+  /// The process of a peer seems to have ended.
+  public void crashSignal(SimulatedHost peer) {
+    session(peer.id, false);
+    livenessView.drop(peer.nodeId(), seals()::step);
+    seals().step(new SealEvent.CrashSignal(livenessView.heard()));
+    if (quorum != null) {
+      quorum.crashSignal(peer.nodeId());
     }
   }
 

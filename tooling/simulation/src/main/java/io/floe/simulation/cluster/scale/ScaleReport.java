@@ -7,9 +7,9 @@ import java.util.SortedMap;
 ///
 /// @param metadata the state machine after the topics were created
 /// @param idle a period in which every partition has a writer and no client sends anything
-/// @param observer the failure of a node that does not vote
+/// @param observer the silent loss of a node that does not vote
 /// @param restart from the start of that node until the cluster is settled
-/// @param leader the failure of the metadata leader
+/// @param leader the crash of the metadata leader
 /// @param ackedBatches all of them were found in their logs at the end
 public record ScaleReport(
     ReplicatedMetadata.Frozen metadata,

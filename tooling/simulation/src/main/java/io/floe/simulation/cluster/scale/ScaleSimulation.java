@@ -36,8 +36,9 @@ import java.util.function.Consumer;
 ///
 /// The nodes are those of the cluster simulation, with Raft in place of the modelled metadata log.
 /// They form a cluster in three racks, create the topics and acknowledge a batch in every
-/// partition. After an idle period an observer fails and returns, and then the metadata leader
-/// fails. Each failing node has a batch in flight in every partition that it leads.
+/// partition. After an idle period an observer is lost silently and returns. Then the metadata
+/// leader crashes, and its peers get the crash signal. Each failing node has a batch in flight in
+/// every partition that it leads.
 ///
 /// The history checks every write, acknowledgement and seal as it happens, and all chains, logs and
 /// replicas at the end.
@@ -55,6 +56,7 @@ public final class ScaleSimulation {
   /// Longer than the shorter pauses together.
   private static final long IDLE_RAMP_NANOS = 36 * SECOND;
 
+  private static final long SIGNAL_NANOS_MAX = 3 * World.MILLISECOND;
   private static final long POLL_NANOS = 10 * World.MILLISECOND;
   private static final long WAIT_NANOS_MAX = 300 * SECOND;
 
@@ -116,6 +118,7 @@ public final class ScaleSimulation {
     progress.accept("starting the nodes");
     nodes.forEach(node -> world.soon(SECOND, node::start));
     runUntil("every node serves", () -> nodes.stream().allMatch(SimulatedHost::isServing));
+    runFor(2 * SECOND); // Until the nodes have all heard each other.
     progress.accept("creating the topics");
     createTopics();
     ReplicatedMetadata.Frozen metadata = raft.freeze();
@@ -125,14 +128,15 @@ public final class ScaleSimulation {
     progress.accept("idling");
     runFor(IDLE_RAMP_NANOS);
     Phase idle = measure(() -> runFor(IDLE_PERIOD_NANOS));
-    progress.accept("failing an observer");
+    progress.accept("losing an observer silently");
     SimulatedHost observer =
         nodes.get(raft.membership(leader()).observers().getLast().node().value() - 1);
-    Failure observerFailure = fail(observer);
+    Failure observerFailure = fail(observer, observer::powerOff);
     progress.accept("restarting it");
     Phase restart = measure(() -> restart(observer));
-    progress.accept("failing the metadata leader");
-    Failure leaderFailure = fail(leader());
+    progress.accept("crashing the metadata leader");
+    SimulatedHost leader = leader();
+    Failure leaderFailure = fail(leader, () -> crash(leader));
     progress.accept("checking the invariants");
     log.checkNewest();
     forEachPartition(
@@ -168,7 +172,16 @@ public final class ScaleSimulation {
         "the topics exist", () -> log.newest().partitionCount() == plan.partitions() && isQuiet());
   }
 
-  private Failure fail(SimulatedHost node) {
+  private void crash(SimulatedHost node) {
+    node.powerOff();
+    for (SimulatedHost peer : nodes) {
+      if (peer.isServing()) {
+        world.soon(SIGNAL_NANOS_MAX, peer.inThisLife(() -> peer.crashSignal(node)));
+      }
+    }
+  }
+
+  private Failure fail(SimulatedHost node, Runnable fault) {
     List<PartitionId> led = new ArrayList<>();
     forEachPartition(
         (id, partition) -> {
@@ -182,7 +195,7 @@ public final class ScaleSimulation {
               // The first batch is in flight when the node fails. Only a new writer gets the
               // second.
               led.forEach(id -> producer.produce(id, () -> producer.produce(id)));
-              node.powerOff();
+              fault.run();
               runUntil("the partitions of " + node + " have new writers", producer::isIdle);
             });
     Phase repair =

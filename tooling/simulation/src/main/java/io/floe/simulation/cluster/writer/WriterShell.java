@@ -99,6 +99,11 @@ public final class WriterShell implements WriterEffects {
   final ReplicaFile file;
   private final int ownReplica;
 
+  /// The partition's last segment at an index of the metadata log. Every tick asks for it.
+  private @Nullable SegmentRecord lastSegment;
+
+  private int lastSegmentIndex;
+
   private long nextToken = 1;
 
   private long arrivals;
@@ -183,7 +188,11 @@ public final class WriterShell implements WriterEffects {
   }
 
   private SegmentRecord lastSegment() {
-    return Objects.requireNonNull(node.metadata().partition(partition)).last();
+    if (lastSegment == null || lastSegmentIndex != node.appliedIndex()) {
+      lastSegment = Objects.requireNonNull(node.metadata().partition(partition)).last();
+      lastSegmentIndex = node.appliedIndex();
+    }
+    return lastSegment;
   }
 
   private void afterEvent() {

@@ -7,9 +7,12 @@ import io.floe.simulation.cluster.scale.ScaleReport.Failure;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/// The full size of `./floe dev sim --scale` takes minutes, so even the full suite has only a tenth
+/// of its partitions.
 class ScaleSimulationTest {
-  private static final int NODES = 12;
-  private static final int PARTITIONS = 600;
+  private static final boolean IS_FULL = Boolean.getBoolean("floe.test.full");
+  private static final int NODES = IS_FULL ? 100 : 12;
+  private static final int PARTITIONS = IS_FULL ? 10_000 : 600;
   private static final ScaleReport REPORT =
       ScaleSimulation.run(new ScaleSimulation.Plan(1, NODES, PARTITIONS), _ -> {});
 
@@ -23,11 +26,14 @@ class ScaleSimulationTest {
   }
 
   @Test
-  void aFailoverTakesAtMostTwoCommitsForEachPartitionAndItsRepairOne() {
+  void theLossOfANodeCostsAFewCommitsForEachPartitionThatItLed() {
     for (Failure failure : List.of(REPORT.observer(), REPORT.leader())) {
-      assertThat(failure.failover().commits()).isBetween(2L, 2L * failure.partitions());
-      assertThat(failure.failover().messages()).containsKeys(Traffic.RAFT, "Fence", "FenceReport");
-      assertThat(failure.repair().commits()).isBetween(1L, 1L * failure.partitions());
+      // Each segment needs a repair, and at most two commits for its seal. The rest is for Raft's
+      // election and for the nodes' sessions.
+      assertThat(failure.failover().commits() + failure.repair().commits())
+          .isBetween(failure.partitions() + 2L, 3L * failure.partitions() + NODES);
+      assertThat(failure.failover().messages())
+          .containsKeys(Traffic.RAFT, Traffic.LIVENESS, "Fence", "FenceReport");
     }
   }
 
