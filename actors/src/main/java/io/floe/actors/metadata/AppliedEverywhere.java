@@ -23,6 +23,7 @@ final class AppliedEverywhere {
   private static final long REPEAT_NANOS = 400_000_000L;
 
   private final Peers peers;
+  private final ActorRef<MetadataProtocol.Notice> node;
   private final NodeId self;
   private final String address;
   private final Map<Long, Wait> waits = new HashMap<>();
@@ -48,7 +49,9 @@ final class AppliedEverywhere {
     }
   }
 
-  AppliedEverywhere(Peers peers, NodeId self, String address) {
+  AppliedEverywhere(
+      Peers peers, ActorRef<MetadataProtocol.Notice> node, NodeId self, String address) {
+    this.node = node;
     this.peers = peers;
     this.self = self;
     this.address = address;
@@ -68,7 +71,7 @@ final class AppliedEverywhere {
   }
 
   private void ask(long nonce, Wait wait) {
-    wait.left.forEach(node -> peers.send(node, new AskApplied(address, nonce, wait.version)));
+    wait.left.forEach(peer -> peers.send(peer, new AskApplied(address, nonce, wait.version)));
   }
 
   void asked(AskApplied ask, long version) {
@@ -79,8 +82,11 @@ final class AppliedEverywhere {
     }
   }
 
+  /// Listeners see a change only after the node has acted on it, which may be much later than here.
   private void answer(AskApplied ask) {
-    peers.send(ask.from(), new AppliedReached(ask.nonce(), self));
+    node.tell(
+        new MetadataProtocol.Notice.Barrier(
+            peers.sendLater(ask.from(), new AppliedReached(ask.nonce(), self))));
   }
 
   void applied(long version) {

@@ -88,6 +88,9 @@ public sealed interface MetadataProtocol {
       }
     }
 
+    /// The node runs `action` when it has acted on all earlier notices.
+    record Barrier(Runnable action) implements Notice {}
+
     /// A leader's snapshot took the place of the entries that this node missed.
     record Replaced(MetadataState state) implements Notice {}
 

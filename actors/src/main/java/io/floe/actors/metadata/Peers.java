@@ -33,9 +33,13 @@ final class Peers {
   }
 
   void send(String address, MetadataProtocol message) {
-    selections
-        .computeIfAbsent(address, this::select)
-        .tell(message, org.apache.pekko.actor.ActorRef.noSender());
+    sendLater(address, message).run();
+  }
+
+  /// Returns an action that sends the message, and that any thread may run.
+  Runnable sendLater(String address, MetadataProtocol message) {
+    ActorSelection selection = selections.computeIfAbsent(address, this::select);
+    return () -> selection.tell(message, org.apache.pekko.actor.ActorRef.noSender());
   }
 
   private ActorSelection select(String address) {

@@ -131,7 +131,7 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
             System.nanoTime());
     String address = settings.address();
     peers = new Peers(Adapter.toClassic(context.getSystem()), member.peers());
-    everywhere = new AppliedEverywhere(peers, settings.self().node(), address);
+    everywhere = new AppliedEverywhere(peers, node, settings.self().node(), address);
     views = new QuorumViews(member.raft(), peers, address, random.nextLong());
     snapshotter = new Snapshotter(settings.snapshotEntries());
     snapshotBytesMax =
@@ -373,6 +373,7 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
     if (!report.isEmpty()) {
       node.tell(new Notice.Applied(report));
     }
+    everywhere.applied(metadata.state().version());
   }
 
   private void apply(Entry entry, List<AppliedEntry> report) {
@@ -388,7 +389,6 @@ public final class RaftActor extends AbstractMatchingBehavior<MetadataProtocol> 
       return;
     }
     reportedIndex = entry.index();
-    everywhere.applied(metadata.state().version());
     CommandResult result =
         caller != null && applied.result() instanceof SessionResult.Done done
             ? CommandCodec.decodeResult(done.result().bytes())

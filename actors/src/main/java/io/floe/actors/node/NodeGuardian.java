@@ -217,6 +217,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
     switch (notice) {
       case Notice.Recovered recovered -> onRecovered(recovered.state());
       case Notice.Applied applied -> onApplied(applied.entries());
+      case Notice.Barrier barrier -> barrier.action().run();
       case Notice.Replaced replaced -> startup.replaced(replaced.state());
       case Notice.Failed failed -> onFatal(new NodeStartException(failed.message()));
     }

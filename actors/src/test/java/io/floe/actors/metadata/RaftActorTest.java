@@ -49,6 +49,19 @@ class RaftActorTest {
   }
 
   @Test
+  void confirmsAChangeToOtherNodesOnlyThroughTheNodeAndAfterTheChange() {
+    try (MetadataRig life = life()) {
+      life.recovered();
+      long version = life.applied(new MetadataCommand.FoundCluster("c")).state().version();
+
+      life.metadata.tell(new MetadataProtocol.AskApplied(life.address.toString(), 1, version + 1));
+      life.applied(MetadataRig.register(1, 1));
+
+      life.node.expectMessageClass(MetadataProtocol.Notice.Barrier.class, MetadataRig.TIMEOUT);
+    }
+  }
+
+  @Test
   void findsItsEntriesAndSnapshotsAgain() {
     long version;
     try (MetadataRig life = life()) {
