@@ -29,6 +29,10 @@ public final class Ethernet {
   public static final int MTU = 1500;
 
   private static final ObjectMapper JSON = new ObjectMapper();
+
+  /// A switch's buffer. Without a queue, veth drops what exceeds its ring of 256 packets.
+  private static final String QUEUE = "pfifo limit 10000";
+
   private static final String LOSS_TABLE = "table bridge loss";
 
   private final Namespaces network;
@@ -62,6 +66,7 @@ public final class Ethernet {
       Offloads.set(namespaces.hubFile(), Namespaces.port(end), Offloads.SEGMENTATION, false);
       Offloads.set(namespaces.file(end), namespaces.device(end), Offloads.GRO, true);
     }
+    links.setQueues(QUEUE);
     return links;
   }
 
@@ -138,18 +143,18 @@ public final class Ethernet {
   /// @throws IOException when the kernel has no netem
   public void beginDelay(Duration roundTrip) throws IOException {
     // The default queue of 1,000 packets would overflow, and add loss.
-    qdiscs("add", "root netem limit 100000 delay " + roundTrip.toNanos() / 2000 + "us");
+    setQueues("netem limit 100000 delay " + roundTrip.toNanos() / 2000 + "us");
   }
 
   /// Ends [#beginDelay].
   public void endDelay() throws IOException {
-    qdiscs("delete", "root");
+    setQueues(QUEUE);
   }
 
-  private void qdiscs(String verb, String arguments) throws IOException {
+  private void setQueues(String qdisc) throws IOException {
     StringBuilder batch = new StringBuilder();
     for (int end : ends()) {
-      batch.append("qdisc %s dev %s %s\n".formatted(verb, Namespaces.port(end), arguments));
+      batch.append("qdisc replace dev %s root %s\n".formatted(Namespaces.port(end), qdisc));
     }
     inHub(batch.toString(), "tc", "-batch", "-");
   }

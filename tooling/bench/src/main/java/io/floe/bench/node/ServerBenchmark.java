@@ -35,6 +35,7 @@ public final class ServerBenchmark {
   private static final int SECONDS = 3;
   private static final int NODES_MAX = 9;
   private static final double SETTLED_PERCENT = 5;
+  private static final double COLD_PERCENT = 15;
   private static final Duration WARM_UP_STEP = Duration.ofSeconds(2);
   private static final int WARM_UP_SECONDS = 240;
 
@@ -288,8 +289,11 @@ public final class ServerBenchmark {
       }
       percent = target.cpuTime().since(before).compilingPercent();
     } while (percent > SETTLED_PERCENT && System.nanoTime() - beganNanos < limit.toNanos());
-    return "%d s, until JIT took %.0f %% of the CPU"
-        .formatted(Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds(), percent);
+    return "%d s, until JIT took %.0f %% of the CPU%s"
+        .formatted(
+            Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds(),
+            percent,
+            percent > COLD_PERCENT ? ". It is still cold: do not quote this run" : "");
   }
 
   private void highestRate(ServerWorkload workload, List<LoadedTarget> order, int round)

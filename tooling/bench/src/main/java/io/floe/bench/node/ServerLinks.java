@@ -97,7 +97,7 @@ final class ServerLinks implements AutoCloseable {
       try {
         ethernet.beginDelay(ROUND_TRIP);
       } catch (IOException e) {
-        return Optional.of("it needs tc and the kernel's netem (sch_netem)");
+        return Optional.of("it needs the kernel's netem (sch_netem)");
       }
       ethernet.endDelay();
     }
