@@ -1,6 +1,6 @@
 package io.floe.actors.replication;
 
-import io.floe.consensus.replication.core.replica.ReplicaProducers;
+import io.floe.consensus.replication.core.ReplicaProducers;
 import io.floe.model.SegmentId;
 import java.nio.ByteBuffer;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.floe.simulation.cluster.replica;
 
+import io.floe.consensus.replication.core.ReplicaProducers;
 import io.floe.consensus.replication.core.replica.ReplicaCore;
 import io.floe.consensus.replication.core.replica.ReplicaEffects;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
-import io.floe.consensus.replication.core.replica.ReplicaProducers;
 import io.floe.consensus.replication.core.replica.ReplicaStart;
 import io.floe.consensus.replication.core.replica.ReplicaState;
 import io.floe.consensus.replication.message.ReplicationMessage;

@@ -1,6 +1,5 @@
-package io.floe.consensus.replication.core.replica;
+package io.floe.consensus.replication.core;
 
-import io.floe.consensus.replication.core.ProducerState;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.MarkerBatch;
