@@ -5,14 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.aeron.ExclusivePublication;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.SetupFlyweight;
+import io.aeron.protocol.StatusMessageFlyweight;
 import java.lang.foreign.Arena;
+import java.lang.ref.Reference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -72,6 +79,39 @@ class OffloadTest {
       if (Datagrams.isBlock(new UnsafeBuffer(datagram))) {
         assertThat(Datagrams.next(new UnsafeBuffer(datagram), 0, MTU)).isEqualTo(datagram.length);
       }
+    }
+  }
+
+  /// On loopback the datagrams of one call arrive joined.
+  @Test
+  void theDriverGetsEachOfSeveralJoinedPackets() throws Exception {
+    ByteBuffer setups = ByteBuffer.allocateDirect(Lane.COUNT * SetupFlyweight.HEADER_LENGTH);
+    for (int lane = 0; lane < Lane.COUNT; lane++) {
+      new SetupFlyweight(
+              setups.slice(lane * SetupFlyweight.HEADER_LENGTH, SetupFlyweight.HEADER_LENGTH))
+          .streamId(Lane.streamId(lane))
+          .termLength(64 << 10)
+          .mtuLength(MTU)
+          .headerType(HeaderFlyweight.HDR_TYPE_SETUP)
+          .frameLength(SetupFlyweight.HEADER_LENGTH);
+    }
+    try (Station b = station(2);
+        DatagramChannel peer = DatagramChannel.open()) {
+      DataAddress address = b.transport.address();
+      peer.connect(new InetSocketAddress(address.host(), address.port()));
+      UdpSocket.of(peer)
+          .sendSegments(
+              BufferUtil.address(setups), setups.capacity(), SetupFlyweight.HEADER_LENGTH);
+
+      Set<Integer> answered = new HashSet<>();
+      for (int i = 0; i < 50 && answered.size() < Lane.COUNT; i++) {
+        ByteBuffer status = ByteBuffer.allocate(MTU);
+        peer.read(status);
+        answered.add(Lane.of(new StatusMessageFlyweight(status).streamId()));
+      }
+      assertThat(answered).containsExactlyInAnyOrder(0, 1, 2, 3);
+    } finally {
+      Reference.reachabilityFence(setups);
     }
   }
 
