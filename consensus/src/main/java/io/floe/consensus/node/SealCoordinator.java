@@ -370,6 +370,8 @@ public final class SealCoordinator {
     seals.put(record.id(), seal);
     armed.forget(record.id()); // Otherwise the trigger would replace this seal when it is due.
     // Bypasses Seal.step, which drops a seal that another node runs: this one may take it over.
+    // Without the time, the sealer would take every wait for over at its first tick.
+    seal.core.step(new SealerEvent.Tick(nowNanos, 0), seal);
     seal.core.step(new SealerEvent.LevelApplied(directory.state().featureLevel()), seal);
     seal.core.step(alive(), seal);
     seal.core.step(lost(seal.segment), seal);

@@ -36,6 +36,7 @@ class SealCoordinatorTest {
 
   private final PlacementCluster cluster = PlacementCluster.of(3);
   private final List<MetadataCommand> proposed = new ArrayList<>();
+  private final List<ReplicationMessage> sent = new ArrayList<>();
   private final Queue<SealEvent> scheduled = new ArrayDeque<>();
   private SealCoordinator coordinator;
   private final Queue<SealEvent> delayed = new ArrayDeque<>();
@@ -48,7 +49,9 @@ class SealCoordinatorTest {
         public void publish(LivenessView view) {}
 
         @Override
-        public void send(NodeId to, ReplicationMessage message) {}
+        public void send(NodeId to, ReplicationMessage message) {
+          sent.add(message);
+        }
 
         @Override
         public void propose(MetadataCommand command) {
@@ -229,6 +232,25 @@ class SealCoordinatorTest {
     cluster.apply(proposed.getFirst());
     assertThat(metadata().partition(PARTITION).chain().getFirst().holders())
         .containsExactly(intact);
+  }
+
+  @Test
+  void aForcedSealWaitsForALiveReplicaThatHasNotAnsweredYet() {
+    pass(60);
+    SegmentRecord open = cluster.last(PARTITION);
+    step(new SealEvent.Session(open.writer().node(), false));
+    coordinator.force(PARTITION, null, "the writer is lost", false, nowNanos);
+    step(new SealEvent.Flush());
+    var begun = (Decision.Accepted) MetadataMachine.decide(metadata(), proposed.getFirst());
+    cluster.apply(proposed.removeFirst());
+    step(new SealEvent.Applied(metadata(), begun.events()));
+    report(open.replicas().get(1), 5, List.of());
+
+    pass(2);
+    report(open.replicas().get(2), 9, List.of());
+
+    // The shorter replica is completed, so the seal has the four further records.
+    assertThat(sent).hasAtLeastOneElementOfType(ReplicationMessage.Recover.class);
   }
 
   private void report(ReplicaId from, long endOffset, List<OffsetRange> damaged) {
