@@ -85,8 +85,8 @@ final class AppliedEverywhere {
   /// Listeners see a change only after the node has acted on it, which may be much later than here.
   private void answer(AskApplied ask) {
     node.tell(
-        new MetadataProtocol.Notice.Barrier(
-            peers.sendLater(ask.from(), new AppliedReached(ask.nonce(), self))));
+        new MetadataProtocol.Notice.ConfirmationDue(
+            peers.at(ask.from()), new AppliedReached(ask.nonce(), self)));
   }
 
   void applied(long version) {

@@ -18,6 +18,7 @@ import io.floe.model.metadata.MetadataState;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -88,8 +89,9 @@ public sealed interface MetadataProtocol {
       }
     }
 
-    /// The node runs `action` when it has acted on all earlier notices.
-    record Barrier(Runnable action) implements Notice {}
+    /// A peer waits for a change. The node sends it the confirmation when it has acted on all
+    /// earlier notices.
+    record ConfirmationDue(ActorSelection peer, AppliedReached confirmation) implements Notice {}
 
     /// A leader's snapshot took the place of the entries that this node missed.
     record Replaced(MetadataState state) implements Notice {}

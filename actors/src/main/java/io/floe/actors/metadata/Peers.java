@@ -33,13 +33,12 @@ final class Peers {
   }
 
   void send(String address, MetadataProtocol message) {
-    sendLater(address, message).run();
+    at(address).tell(message, org.apache.pekko.actor.ActorRef.noSender());
   }
 
-  /// Returns an action that sends the message, and that any thread may run.
-  Runnable sendLater(String address, MetadataProtocol message) {
-    ActorSelection selection = selections.computeIfAbsent(address, this::select);
-    return () -> selection.tell(message, org.apache.pekko.actor.ActorRef.noSender());
+  /// The metadata actor of the node at this address.
+  ActorSelection at(String address) {
+    return selections.computeIfAbsent(address, this::select);
   }
 
   private ActorSelection select(String address) {

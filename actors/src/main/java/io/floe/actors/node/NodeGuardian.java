@@ -217,7 +217,8 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
     switch (notice) {
       case Notice.Recovered recovered -> onRecovered(recovered.state());
       case Notice.Applied applied -> onApplied(applied.entries());
-      case Notice.Barrier barrier -> barrier.action().run();
+      case Notice.ConfirmationDue due ->
+          due.peer().tell(due.confirmation(), org.apache.pekko.actor.ActorRef.noSender());
       case Notice.Replaced replaced -> startup.replaced(replaced.state());
       case Notice.Failed failed -> onFatal(new NodeStartException(failed.message()));
     }

@@ -223,7 +223,7 @@ final class MetadataRig implements AutoCloseable {
           switch (next) {
             case Notice.Applied applied -> applied.entries().getLast().state();
             case Notice.Recovered recovered -> recovered.state();
-            case Notice.Barrier _ -> told;
+            case Notice.ConfirmationDue _ -> told;
             case Notice.Replaced replaced -> replaced.state();
             case Notice.Failed failed -> throw new IllegalStateException(failed.message());
           };

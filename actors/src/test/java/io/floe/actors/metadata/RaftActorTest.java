@@ -57,7 +57,8 @@ class RaftActorTest {
       life.metadata.tell(new MetadataProtocol.AskApplied(life.address.toString(), 1, version + 1));
       life.applied(MetadataRig.register(1, 1));
 
-      life.node.expectMessageClass(MetadataProtocol.Notice.Barrier.class, MetadataRig.TIMEOUT);
+      life.node.expectMessageClass(
+          MetadataProtocol.Notice.ConfirmationDue.class, MetadataRig.TIMEOUT);
     }
   }
 

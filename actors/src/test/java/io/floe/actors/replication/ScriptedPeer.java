@@ -85,7 +85,14 @@ public final class ScriptedPeer implements AutoCloseable {
 
   /// Everything travels on one lane, so the tested node receives it in the order of the calls.
   void send(ReplicationMessage message, ByteBuffer... bytes) {
-    assertThat(peer.offer(SELF.id(), StreamKind.ACKS, message, bytes)).isEqualTo(Offer.SENT);
+    Offer offer;
+    while ((offer = peer.offer(SELF.id(), StreamKind.ACKS, message, bytes))
+        == Offer.BACK_PRESSURED) {
+      CompletableFuture<Boolean> room = new CompletableFuture<>();
+      peer.whenWritable(SELF.id(), StreamKind.ACKS, () -> room.complete(true));
+      assertThat(room).succeedsWithin(TIMEOUT);
+    }
+    assertThat(offer).isEqualTo(Offer.SENT);
   }
 
   /// Fetches from the start of the watched segment, and returns the tested node's response.
