@@ -64,8 +64,11 @@ class DriverHomeTest {
 
   @Test
   void saysWhenThereIsNoRoom() {
+    DriverSpace small = new DriverSpace(parent, parent, _ -> 1L << 30);
     assertThatThrownBy(
-            () -> Station.start(settings(1).termBytes(1 << 30).peersExpected(1_000).build()))
+            () ->
+                new Station(
+                    settings(1).peersExpected(1_000).build(), small, InetAddress::getByName))
         .isInstanceOf(TransportException.class)
         .hasMessageContaining(parent.toString())
         .hasMessageContaining("MiB are needed for 1000 peers")

@@ -40,6 +40,7 @@ class PlantedClusterBugsSimulationTest {
       case UNSYNCED_NOT_IN_DOUBT -> ClusterSimulation.Special.WRITTEN;
       case WRITER_NOT_STOPPED_BY_A_FENCE,
           DOWN_REPLICA_COUNTED_AS_LOST,
+          NO_PLAN_AFTER_A_REPAIR_BACKOFF,
           BELOW_QUORUM_WITHOUT_DAMAGE ->
           ClusterSimulation.Special.HARD_SEALS;
       default -> ClusterSimulation.Special.NONE;
@@ -70,26 +71,26 @@ class PlantedClusterBugsSimulationTest {
   private static long firstSeed(ClusterBug bug) {
     return switch (bug) {
       case RECOVERY_QUORUM_ONE_LESS -> 14;
-      case NO_ATTEMPT_CHECK_AT_THE_COMMIT -> 278;
-      case WIPED_STORE_COUNTS -> 290;
-      case APPEND_AFTER_A_PROPOSED_ROLL -> 8;
+      case NO_ATTEMPT_CHECK_AT_THE_COMMIT -> 287;
+      case WIPED_STORE_COUNTS -> 479;
+      case APPEND_AFTER_A_PROPOSED_ROLL -> 21;
       case PAGE_CACHE_COUNTED_DURABLE -> 14;
       case IN_DOUBT_MARK_LOST -> 20;
       case UNSYNCED_NOT_IN_DOUBT -> 102;
       case DAMAGED_COUNTED_AS_SHORT -> 40;
-      case FENCE_WITHOUT_CREATING -> 286;
+      case FENCE_WITHOUT_CREATING -> 331;
       case ORPHANS_CLEANED_BY_OLDER_METADATA -> 52;
       case OFFSET_REASSIGNED_AFTER_FAILURE -> 65;
       case SEALERS_PREEMPT_EACH_OTHER -> 5;
       case LEADERSHIP_NOT_CHECKED -> 139;
       case ASKED_WHILE_PROPOSED -> 89;
-      case FORMER_STORE_REGISTERED_LATE -> 105;
+      case FORMER_STORE_REGISTERED_LATE -> 157;
       case LOST_SESSION_NEVER_RESTORED -> 12;
-      case WRITER_NOT_STOPPED_BY_A_FENCE -> 26;
+      case WRITER_NOT_STOPPED_BY_A_FENCE -> 36;
       case DOWN_REPLICA_COUNTED_AS_LOST -> 10;
       case BELOW_QUORUM_WITHOUT_DAMAGE -> 5;
       case NO_PLAN_AFTER_A_LIVENESS_CHANGE -> 2;
-      case NO_PLAN_AFTER_A_REPAIR_BACKOFF -> 666;
+      case NO_PLAN_AFTER_A_REPAIR_BACKOFF -> 124;
       case DAMAGE_FORGOTTEN_AFTER_A_FAILED_REPAIR -> 5;
       default -> 1;
     };
