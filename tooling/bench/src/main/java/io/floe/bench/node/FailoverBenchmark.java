@@ -207,14 +207,12 @@ public final class FailoverBenchmark {
       boolean isDead;
       try (TimedProducer producer = steadyProducer(cluster, topic, steadySeconds)) {
         int metadataLeader = cluster.metadataLeader();
-        victim = i % 2 == 0 ? metadataLeader : FailoverCluster.next(metadataLeader);
+        victim =
+            victim(i % 2 == 0 ? metadataLeader : FailoverCluster.next(metadataLeader), leaders);
         List<Integer> led =
             topic.all().stream()
                 .filter(each -> Integer.valueOf(victim).equals(leaders.get(each)))
                 .toList();
-        if (led.isEmpty()) {
-          throw new BenchException("node " + victim + " leads no partition of " + topic.name());
-        }
         context
             .progress()
             .step(
@@ -231,6 +229,11 @@ public final class FailoverBenchmark {
         dead.put(cluster.name(), victim);
       }
     }
+  }
+
+  /// A node that has just been restarted may lead no partition. The next one then takes its place.
+  private static int victim(int wanted, Map<Integer, Integer> leaders) {
+    return leaders.containsValue(wanted) ? wanted : victim(FailoverCluster.next(wanted), leaders);
   }
 
   /// Runs before a measurement instead of after one, so that the last round starts no node.
@@ -346,7 +349,8 @@ public final class FailoverBenchmark {
             "from the time a record is due to its acknowledgement; after a SIGKILL, each partition"
                 + " of the node also gets a record that is due at the signal",
             "victim",
-            "the metadata leader in odd rounds, a follower in even ones",
+            "the metadata leader in odd rounds, a follower in even ones; the next node if that one leads"
+                + " no partition",
             "failure detection",
             "the defaults of each system",
             "Floe's network",
