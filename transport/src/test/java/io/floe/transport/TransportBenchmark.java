@@ -140,6 +140,7 @@ final class TransportBenchmark implements TransportListener {
     command.add(ProcessHandle.current().info().command().orElse("java"));
     command.add("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED");
     command.add("--sun-misc-unsafe-memory-access=allow");
+    command.add("--enable-native-access=ALL-UNNAMED");
     command.add("-Xmx512m");
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));
