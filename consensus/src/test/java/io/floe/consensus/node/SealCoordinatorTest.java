@@ -22,6 +22,7 @@ import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -211,9 +212,7 @@ class SealCoordinatorTest {
     ReplicaId damaged = open.replicas().get(1);
     step(new SealEvent.Session(open.replicas().get(2).node(), false));
     step(new SealEvent.WriterEnded(PARTITION, open.id()));
-    var begun = (Decision.Accepted) MetadataMachine.decide(metadata(), proposed.getFirst());
-    cluster.apply(proposed.removeFirst());
-    step(new SealEvent.Applied(metadata(), begun.events()));
+    applyProposed();
     report(intact, 5, List.of());
     report(damaged, 0, List.of(new OffsetRange(0, 5)));
     step(
@@ -241,9 +240,7 @@ class SealCoordinatorTest {
     step(new SealEvent.Session(open.writer().node(), false));
     coordinator.force(PARTITION, null, "the writer is lost", false, nowNanos);
     step(new SealEvent.Flush());
-    var begun = (Decision.Accepted) MetadataMachine.decide(metadata(), proposed.getFirst());
-    cluster.apply(proposed.removeFirst());
-    step(new SealEvent.Applied(metadata(), begun.events()));
+    applyProposed();
     report(open.replicas().get(1), 5, List.of());
 
     pass(2);
@@ -251,6 +248,39 @@ class SealCoordinatorTest {
 
     // The shorter replica is completed, so the seal has the four further records.
     assertThat(sent).hasAtLeastOneElementOfType(ReplicationMessage.Recover.class);
+  }
+
+  @Test
+  void aCrashedNodeGetsNoReplicaEvenIfASealWasPlacedSinceTheLastTick() {
+    NodeId crashed = cluster.last(PARTITION).replicas().get(2).node();
+    sealWithReportsOf(ALL);
+    assertThat(cluster.last(PARTITION).replicas()).hasSize(3);
+
+    Set<NodeId> survivors = new HashSet<>(ALL);
+    survivors.remove(crashed);
+    step(new SealEvent.Session(crashed, false));
+    step(new SealEvent.CrashSignal(survivors));
+    sealWithReportsOf(survivors);
+
+    assertThat(cluster.last(PARTITION).replicas())
+        .extracting(ReplicaId::node)
+        .containsExactlyInAnyOrderElementsOf(survivors);
+  }
+
+  private void sealWithReportsOf(Set<NodeId> nodes) {
+    SegmentRecord open = cluster.last(PARTITION);
+    step(new SealEvent.WriterEnded(PARTITION, open.id()));
+    applyProposed();
+    open.replicas().stream()
+        .filter(replica -> nodes.contains(replica.node()))
+        .forEach(replica -> report(replica, open.baseOffset() + 5, List.of()));
+    applyProposed();
+  }
+
+  private void applyProposed() {
+    var accepted = (Decision.Accepted) MetadataMachine.decide(metadata(), proposed.getFirst());
+    cluster.apply(proposed.removeFirst());
+    step(new SealEvent.Applied(metadata(), accepted.events()));
   }
 
   private void report(ReplicaId from, long endOffset, List<OffsetRange> damaged) {
