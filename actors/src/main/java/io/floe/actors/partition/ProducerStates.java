@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
 /// readable batches would let duplicates in.
 ///
 /// A node that followed a segment to its end has the table in memory ([FollowedProducers]), and
-/// reads nothing.
+/// reads nothing. Any other node without a footer also asks the segment's writer, and takes the
+/// first result.
 ///
 /// A rewritten segment no longer has the batches that the table follows from, so only its footer
 /// counts. If no replica has an intact one, the producers before its end are forgotten.
@@ -148,6 +149,24 @@ final class ProducerStates {
       // them a second time.
       return fetched(before, elsewhere, FETCH_ROUNDS);
     }
+    boolean hasNoFooter = store.status(before.id()) != null;
+    CompletableFuture<ProducerState> first = madeOrFetched(partition, last, elsewhere);
+    if (hasNoFooter && !elsewhere.isEmpty()) {
+      // Replaying a large segment takes seconds, and a writer that handed over has the result.
+      Iterator<ReplicaId> writer =
+          elsewhere.stream()
+              .filter(holder -> holder.node().equals(before.writer().node()))
+              .iterator();
+      var _ =
+          fetched(before.id(), endOf(before), writer)
+              .thenApply(table -> table != null && first.complete(table));
+    }
+    return first;
+  }
+
+  private CompletableFuture<ProducerState> madeOrFetched(
+      PartitionRecord partition, int last, List<ReplicaId> elsewhere) {
+    SegmentRecord before = partition.chain().get(last - 1);
     CompletableFuture<Made> made =
         CompletableFuture.supplyAsync(
             () -> {

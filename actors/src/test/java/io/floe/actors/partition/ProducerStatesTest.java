@@ -34,8 +34,11 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,9 +46,11 @@ import org.junit.jupiter.api.io.TempDir;
 class ProducerStatesTest {
   @TempDir Path dir;
 
-  private final List<NodeId> asked = new ArrayList<>();
+  private final List<NodeId> asked = new CopyOnWriteArrayList<>();
   private MetadataState state = MetadataState.EMPTY;
   private int followedRecords;
+  private boolean isFormerFollower;
+  private Executor mayBlock = ForkJoinPool.commonPool();
 
   private void apply(MetadataCommand command) {
     for (MetadataEvent event :
@@ -88,7 +93,22 @@ class ProducerStatesTest {
   void whatIsMissingHereIsKnownToAnotherCopy() throws Exception {
     assertThat(loaded(Finishing.emptyTable(5), true).get(60, TimeUnit.SECONDS).endOffset())
         .isEqualTo(5);
-    assertThat(asked).containsExactly(new NodeId(2));
+    assertThat(asked).containsOnly(new NodeId(2));
+  }
+
+  /// A follower that has restarted keeps no state, as in every rolling restart.
+  @Test
+  void aNewWriterDoesNotWaitForItsReplayIfTheOldWriterAnswers() throws Exception {
+    isFormerFollower = true;
+    AtomicBoolean isReplay = new AtomicBoolean(true);
+    mayBlock =
+        task -> {
+          if (!isReplay.getAndSet(false)) {
+            task.run();
+          }
+        };
+    assertThat(loaded(Finishing.emptyTable(5), true).get().endOffset()).isEqualTo(5);
+    assertThat(asked).hasSize(1);
   }
 
   /// The other copies lost it too, or their nodes never come back.
@@ -175,12 +195,14 @@ class ProducerStatesTest {
       ProducerStates tables =
           new ProducerStates(
               store,
-              replicas.getFirst(),
+              isFormerFollower && opened.last().writer().node().equals(new NodeId(1))
+                  ? replicas.getLast()
+                  : replicas.getFirst(),
               (from, segment, onTable) -> {
                 asked.add(from);
                 onTable.accept(elsewhere);
               },
-              ForkJoinPool.commonPool(),
+              mayBlock,
               ForkJoinPool.commonPool());
       if (followedRecords > 0) {
         BatchBuilder batch =
