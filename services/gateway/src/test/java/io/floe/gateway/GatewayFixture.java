@@ -7,6 +7,7 @@ import io.floe.gateway.group.GroupSettings;
 import io.floe.gateway.settings.GatewaySettings;
 import io.floe.model.metadata.FeatureLevel;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -24,18 +25,17 @@ public final class GatewayFixture implements AutoCloseable {
       @Nullable String rack,
       UnaryOperator<LogService> decorator)
       throws IOException {
-    this(new GatewayLog(), settings, groupSettings, rack, decorator);
+    this(new GatewayLog(), settings(settings), groupSettings, rack, decorator);
   }
 
   private GatewayFixture(
       GatewayLog log,
-      String settings,
+      GatewaySettings read,
       String groupSettings,
       @Nullable String rack,
       UnaryOperator<LogService> decorator)
       throws IOException {
     this.log = log;
-    GatewaySettings read = settings(settings);
     ListenSocket socket = ListenSocket.bind(read);
     log.register(GatewayLog.NODE, socket.advertisedHost(), socket.advertisedPort(), rack);
     LogService seen = decorator.apply(log);
@@ -58,7 +58,32 @@ public final class GatewayFixture implements AutoCloseable {
   }
 
   public static GatewayFixture startAt(FeatureLevel level) throws IOException {
-    return new GatewayFixture(new GatewayLog(level), "", "", null, UnaryOperator.identity());
+    return new GatewayFixture(
+        new GatewayLog(level), settings(""), "", null, UnaryOperator.identity());
+  }
+
+  public static GatewayFixture startWithLeaderWait(Duration waitMax) throws IOException {
+    GatewaySettings usual = settings("");
+    GatewaySettings changed =
+        new GatewaySettings(
+            usual.listeners(),
+            usual.security(),
+            usual.nodeHost(),
+            usual.readThreads(),
+            usual.network(),
+            usual.otherRequestBytesMax(),
+            usual.responseMemoryBytes(),
+            usual.fetchBytesMax(),
+            usual.fetchWaitMax(),
+            waitMax,
+            usual.fetchSessions(),
+            usual.batchBytesMax(),
+            usual.topicNameLengthMax(),
+            usual.isAutoCreateTopics(),
+            usual.defaultPartitions(),
+            usual.defaultReplicationFactor(),
+            usual.compaction());
+    return new GatewayFixture(new GatewayLog(), changed, "", null, UnaryOperator.identity());
   }
 
   public static GatewayFixture startInRack(String rack) throws IOException {

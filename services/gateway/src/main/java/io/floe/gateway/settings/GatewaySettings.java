@@ -23,6 +23,8 @@ import java.util.function.Supplier;
 /// @param security of each listener, by its name
 /// @param nodeHost advertised by listeners that bind a wildcard address; empty for the machine's
 ///   name
+/// @param leaderWaitMax the longest time that a request waits for a partition's next leader; no
+///   setting changes it
 /// @param compaction has `floe.compaction`, which the node checks and the gateway only shows
 public record GatewaySettings(
     List<ListenerSettings> listeners,
@@ -44,6 +46,7 @@ public record GatewaySettings(
     Config compaction) {
   private static final String SECTION = "floe.gateway";
   private static final int NETWORK_THREADS_DEFAULT_MAX = 8;
+  private static final Duration LEADER_WAIT_MAX = Duration.ofSeconds(1);
 
   /// Reads `floe.gateway` of a resolved configuration.
   public static GatewaySettings of(Config config) {
@@ -106,7 +109,7 @@ public record GatewaySettings(
               longBytes("response-memory", 1 << 10, 1L << 40),
               bytes("fetch-bytes-max", 1, 1 << 30),
               duration("fetch-wait-max", Duration.ZERO, Duration.ofHours(1)),
-              duration("leader-wait-max", Duration.ZERO, Duration.ofHours(1)),
+              LEADER_WAIT_MAX,
               new FetchSessionSettings(
                   number("fetch-session-slots", 0, 1_000_000),
                   number("fetch-session-partitions-max", 1, 100_000_000),

@@ -53,7 +53,7 @@ final class LeaderChangeTest {
 
   @BeforeEach
   void start() throws IOException {
-    fixture = GatewayFixture.start("leader-wait-max = 1h");
+    fixture = GatewayFixture.startWithLeaderWait(Duration.ofHours(1));
     partition = new PartitionId(fixture.log.create("t", 2, Map.of()).id(), 0);
     id = Topology.uuid(partition.topic());
     fixture.log.register(FAILING, "failing.example", 9093);
@@ -287,14 +287,6 @@ final class LeaderChangeTest {
       timer.schedule(() -> {}, 1, TimeUnit.SECONDS).get();
       fixture.log.down(FAILING);
       assertThat(waits.isWorthWaiting(vacancy)).isTrue();
-    }
-  }
-
-  @Test
-  void aLimitOfZeroTurnsWaitingOff() {
-    loseLeader();
-    try (LeaderWaits waits = new LeaderWaits(fixture.log, Duration.ZERO, timer, nowNanos::get)) {
-      assertThat(waits.await(List.of(new Vacancy(partition, last().epoch())))).isDone();
     }
   }
 }

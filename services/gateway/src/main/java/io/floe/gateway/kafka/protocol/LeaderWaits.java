@@ -60,7 +60,7 @@ public final class LeaderWaits implements AutoCloseable {
   /// @param sinceNanos when a request first found the partition without a leader
   private record Outage(int epoch, long sinceNanos) {}
 
-  /// @param waitMax the longest wait of a request; zero turns waiting off
+  /// @param waitMax the longest wait of a request
   /// @param timer has one thread, which completes the waits
   public LeaderWaits(
       MetadataView log, Duration waitMax, ScheduledExecutorService timer, LongSupplier clockNanos) {
