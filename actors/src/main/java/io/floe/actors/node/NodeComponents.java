@@ -139,6 +139,7 @@ final class NodeComponents {
             onFailed);
     footers.settle(plan);
     parts.store().forgetRecovered();
+    MetadataFreshness freshness = new MetadataFreshness(metadata, System::nanoTime);
     PartitionShared shared =
         new PartitionShared(
             parts.store(),
@@ -151,7 +152,7 @@ final class NodeComponents {
             onFailed,
             parts.diskStallMax(),
             plane,
-            livenessView::get,
+            () -> freshness.updated(livenessView.get()),
             isMetadataAnswering,
             mayBlock,
             (partition, segment) -> guardian.tell(new WriterFenced(partition, segment)),
@@ -160,7 +161,6 @@ final class NodeComponents {
             replicationMetrics,
             partitionTransactions);
     ReadableEnds readable = new ReadableEnds();
-    MetadataFreshness freshness = new MetadataFreshness(metadata, System::nanoTime);
     spawnWatched(MetadataProbe.create(freshness, metadataLog), "metadata-probe");
     ReplicaPartitions replicas = new ReplicaPartitions(shared, readable, freshness);
     partitions =
