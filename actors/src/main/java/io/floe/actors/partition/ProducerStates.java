@@ -150,23 +150,6 @@ final class ProducerStates {
       return fetched(before, elsewhere, FETCH_ROUNDS);
     }
     boolean hasNoFooter = store.status(before.id()) != null;
-    CompletableFuture<ProducerState> first = madeOrFetched(partition, last, elsewhere);
-    if (hasNoFooter && !elsewhere.isEmpty()) {
-      // Replaying a large segment takes seconds, and a writer that handed over has the result.
-      Iterator<ReplicaId> writer =
-          elsewhere.stream()
-              .filter(holder -> holder.node().equals(before.writer().node()))
-              .iterator();
-      var _ =
-          fetched(before.id(), endOf(before), writer)
-              .thenApply(table -> table != null && first.complete(table));
-    }
-    return first;
-  }
-
-  private CompletableFuture<ProducerState> madeOrFetched(
-      PartitionRecord partition, int last, List<ReplicaId> elsewhere) {
-    SegmentRecord before = partition.chain().get(last - 1);
     CompletableFuture<Made> made =
         CompletableFuture.supplyAsync(
             () -> {
@@ -180,16 +163,34 @@ final class ProducerStates {
     if (elsewhere.isEmpty()) {
       return made.thenApply(Made::table);
     }
-    // A copy that a fence began has no table at its base, and what lies before it may not be here.
-    // Asked once: the others may be gone, and the next append tries both ways again.
-    return made.<CompletionStage<ProducerState>>handle(
-            (here, failure) ->
-                here == null
-                    ? fetched(before, elsewhere, 0)
-                    : here.isWhole()
+    // Replaying a large segment takes seconds, and a writer that handed over has the result.
+    Iterator<ReplicaId> writer =
+        elsewhere.stream()
+            .filter(holder -> hasNoFooter && holder.node().equals(before.writer().node()))
+            .iterator();
+    CompletionStage<@Nullable ProducerState> ofWriter = fetched(before.id(), endOf(before), writer);
+    CompletableFuture<ProducerState> first =
+        made.<CompletionStage<ProducerState>>handle(
+                (here, failure) ->
+                    here != null && here.isWhole()
                         ? CompletableFuture.completedFuture(here.table())
-                        : fetchedOr(here.table(), before, elsewhere))
-        .thenCompose(table -> table);
+                        : ofWriter.thenCompose(
+                            table ->
+                                table != null
+                                    ? CompletableFuture.completedFuture(table)
+                                    : fetchedInstead(here, before, elsewhere)))
+            .thenCompose(table -> table);
+    var _ = ofWriter.thenApply(table -> table != null && first.complete(table));
+    return first;
+  }
+
+  /// A copy that a fence began has no table at its base, and what lies before it may not be here.
+  /// The others are then asked once: they may be gone, and the next append tries both ways again.
+  ///
+  /// @param here the local result with batches passed over, or null if there is none
+  private CompletionStage<ProducerState> fetchedInstead(
+      @Nullable Made here, SegmentRecord segment, List<ReplicaId> holders) {
+    return here == null ? fetched(segment, holders, 0) : fetchedOr(here.table(), segment, holders);
   }
 
   /// A loss of power may have cut the copy here before its footer was written; the others are asked

@@ -93,7 +93,7 @@ class ProducerStatesTest {
   void whatIsMissingHereIsKnownToAnotherCopy() throws Exception {
     assertThat(loaded(Finishing.emptyTable(5), true).get(60, TimeUnit.SECONDS).endOffset())
         .isEqualTo(5);
-    assertThat(asked).containsOnly(new NodeId(2));
+    assertThat(asked).containsExactly(new NodeId(2));
   }
 
   /// A follower that has restarted keeps no state, as in every rolling restart.
