@@ -139,7 +139,6 @@ final class NodeComponents {
             onFailed);
     footers.settle(plan);
     parts.store().forgetRecovered();
-    MetadataFreshness freshness = new MetadataFreshness(metadata, System::nanoTime);
     PartitionShared shared =
         new PartitionShared(
             parts.store(),
@@ -152,7 +151,7 @@ final class NodeComponents {
             onFailed,
             parts.diskStallMax(),
             plane,
-            () -> freshness.updated(livenessView.get()),
+            livenessView::get,
             isMetadataAnswering,
             mayBlock,
             (partition, segment) -> guardian.tell(new WriterFenced(partition, segment)),
@@ -161,6 +160,7 @@ final class NodeComponents {
             replicationMetrics,
             partitionTransactions);
     ReadableEnds readable = new ReadableEnds();
+    MetadataFreshness freshness = new MetadataFreshness(metadata, System::nanoTime);
     spawnWatched(MetadataProbe.create(freshness, metadataLog), "metadata-probe");
     ReplicaPartitions replicas = new ReplicaPartitions(shared, readable, freshness);
     partitions =

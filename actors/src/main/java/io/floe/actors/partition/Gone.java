@@ -129,7 +129,7 @@ final class Gone extends AbstractMatchingBehavior<PartitionCommand> {
         message.fail("this node does not write partition " + served.id() + " now");
         yield this;
       }
-      case PartitionCommand.Roll ignored -> this;
+      case PartitionCommand.Roll _, PartitionCommand.RepeatMove _ -> this;
       case PartitionCommand.HandingOver ignored -> this;
       case PartitionCommand.Leave ignored -> this;
       case PartitionCommand.Closing closing -> {

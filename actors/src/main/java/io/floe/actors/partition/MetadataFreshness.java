@@ -1,6 +1,5 @@
 package io.floe.actors.partition;
 
-import io.floe.consensus.placement.LivenessView;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
@@ -8,7 +7,6 @@ import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
 import java.time.Duration;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// How old this node's metadata may be, for readers of compacted topics.
 ///
@@ -62,15 +60,6 @@ public final class MetadataFreshness {
 
   MetadataState metadata() {
     return metadata;
-  }
-
-  /// Returns the view with this node's applied metadata, if its own is older. The seal actor
-  /// publishes views asynchronously, and a writer cannot roll a partition that its view lacks.
-  public @Nullable LivenessView updated(@Nullable LivenessView view) {
-    MetadataState applied = metadata;
-    return view != null && view.metadata().version() < applied.version()
-        ? view.with(applied)
-        : view;
   }
 
   long nowNanos() {

@@ -177,7 +177,15 @@ sealed interface PartitionCommand {
   /// @param exchange of a copy, when the writer stays; or null
   record Roll(
       SegmentId segment, String reason, @Nullable NodeId writer, @Nullable ReplicaExchange exchange)
-      implements PartitionCommand {}
+      implements PartitionCommand {
+    /// Whether it names the node that gets the leadership or a replica.
+    boolean isMove() {
+      return writer != null || exchange != null;
+    }
+  }
+
+  /// The router's reminder of a move, which it repeats until the segment has a successor.
+  record RepeatMove(Roll move, int attempts) implements PartitionCommand {}
 
   /// The writer is about to propose a roll that gives the next segment to another node; comes
   /// before the metadata can say so.

@@ -10,6 +10,7 @@ import io.floe.consensus.replication.core.lifecycle.WriterAuthority;
 import io.floe.consensus.replication.core.lifecycle.WriterRules;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentRecord;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 /// closing. The router stops forwarding and tells it so, which is the last message in that writer's
 /// mailbox. The old writer then returns its queued appends, and they go first.
 final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
+  private static final Duration MOVE_PAUSE = Duration.ofMillis(500);
+  private static final int MOVE_ATTEMPTS_MAX = 60;
+
   private final PartitionShared shared;
   private final PartitionState served;
   private final WriterAuthority authority;
@@ -94,7 +98,8 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
       case PartitionCommand.Confirm confirm -> onConfirm(confirm);
       case PartitionCommand.OfTransactions message -> onTransactions(message);
       case PartitionCommand.StopWriter stop -> onStopWriter(stop);
-      case PartitionCommand.Roll wanted -> onRoll(wanted);
+      case PartitionCommand.Roll wanted -> onRoll(wanted, 0);
+      case PartitionCommand.RepeatMove repeat -> onRoll(repeat.move(), repeat.attempts());
       case PartitionCommand.HandingOver handing -> {
         authority.handingOver(handing.next());
         yield this;
@@ -166,7 +171,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
       PartitionCommand.Roll wanted = rollWhenLoaded;
       if (wanted != null) {
         rollWhenLoaded = null;
-        onRoll(wanted);
+        forward(wanted);
       }
     } else {
       refuseHeldAsNotWriter();
@@ -273,10 +278,34 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
     }
   }
 
-  private Behavior<PartitionCommand> onRoll(PartitionCommand.Roll wanted) {
-    SegmentRecord last = served.record().last();
-    if (!last.id().equals(wanted.segment()) || isDraining) {
+  /// A move is repeated, because an operator asks only once and the move may be unable to start:
+  /// this node has not applied its segment yet, the writers are changing, or the metadata log has
+  /// no leader. Other rolls come from schedulers that ask again.
+  private Behavior<PartitionCommand> onRoll(PartitionCommand.Roll wanted, int attempts) {
+    if (isDraining || served.record().last().id().compareTo(wanted.segment()) > 0) {
       return this;
+    }
+    if (attempts == MOVE_ATTEMPTS_MAX) {
+      getContext()
+          .getLog()
+          .atWarn()
+          .addKeyValue("partition", served.id())
+          .addKeyValue("segment", wanted.segment())
+          .addKeyValue("reason", wanted.reason())
+          .log("a requested move has not completed in time and is no longer repeated");
+      return this;
+    }
+    forward(wanted);
+    if (wanted.isMove()) {
+      PartitionCommand repeat = new PartitionCommand.RepeatMove(wanted, attempts + 1);
+      getContext().scheduleOnce(MOVE_PAUSE, getContext().getSelf(), repeat);
+    }
+    return this;
+  }
+
+  private void forward(PartitionCommand.Roll wanted) {
+    if (isDraining || !served.record().last().id().equals(wanted.segment())) {
+      return;
     }
     if (writer != null && isForwarding) {
       // The writer says whom it hands over to, if it does: it may have proposed another roll
@@ -285,11 +314,8 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
           new SegmentWriterCommand.Roll(wanted.reason(), wanted.writer(), wanted.exchange()));
     } else if (writer == null) {
       rollWhenLoaded = wanted;
-      if (!isLoading) {
-        load();
-      }
+      loadIfWanted();
     }
-    return this;
   }
 
   private Behavior<PartitionCommand> onLeave() {

@@ -222,7 +222,8 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
       case SegmentWriterCommand.Space _ -> appends.spaceAvailable();
       case SegmentWriterCommand.Failed failed -> onFailed(failed.cause(), now);
       case SegmentWriterCommand.AgeReached _ -> rolls.ageTimerExpired(now);
-      case SegmentWriterCommand.Roll roll -> onRoll(roll);
+      case SegmentWriterCommand.Roll roll ->
+          rolls.rollRequested(roll.reason(), roll.writer(), roll.exchange());
       case SegmentWriterCommand.Synced _ -> rolls.segmentSynced();
       case SegmentWriterCommand.RollAnswered answered -> onRollAnswered(answered.outcome());
       case SegmentWriterCommand.ReadRoll _ -> rolls.checkOutcome();
@@ -341,16 +342,6 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     CompletableFuture<Boolean> answer = confirmations.remove(token);
     if (answer != null) {
       answer.complete(isHeld);
-    }
-  }
-
-  private void onRoll(SegmentWriterCommand.Roll roll) {
-    rolls.rollRequested(roll.reason(), roll.writer(), roll.exchange());
-    if (core.state() == WriterState.OPEN && (roll.writer() != null || roll.exchange() != null)) {
-      log(Level.INFO)
-          .addKeyValue("reason", roll.reason())
-          .addKeyValue("metadataAnswers", shared.isMetadataAnswering().getAsBoolean())
-          .log("a requested move did not start");
     }
   }
 

@@ -498,7 +498,7 @@ class HealingNodesTest {
         .containsExactlyInAnyOrder(writer, empty);
     assertThat(moved.epoch()).as("the same writer").isEqualTo(before.epoch());
     cluster.append(partition, 7, 1, "b");
-    admin(writer).moveLeader(Caller.ANONYMOUS, partition, moved.id(), new NodeId(empty), false);
+    moveLeader(partition, moved, empty);
     SegmentRecord led =
         eventually(
             () -> {
@@ -526,7 +526,7 @@ class HealingNodesTest {
     moveReplica(partition, first, copy, empty);
     SegmentRecord moved = successorOf(partition, first);
     assertThat(moved.replicas()).extracting(r -> r.node().value()).contains(empty);
-    admin(writer).moveLeader(Caller.ANONYMOUS, partition, moved.id(), new NodeId(empty), false);
+    moveLeader(partition, moved, empty);
     SegmentRecord led = successorOf(partition, moved);
     assertThat(led.writer().node()).isEqualTo(new NodeId(empty));
     assertThat(cluster.record(partition).chain())
@@ -534,6 +534,15 @@ class HealingNodesTest {
         .endsWith(first.id(), led.id());
     assertThat(cluster.append(partition, 7, 1, "b")).as("sent again").isEqualTo(1);
     assertThat(cluster.append(partition, 7, 2, "c")).isEqualTo(2);
+  }
+
+  private void moveLeader(PartitionId partition, SegmentRecord open, int to) {
+    assertThat(
+            admin(open.writer().node().value())
+                .moveLeader(Caller.ANONYMOUS, partition, open.id(), new NodeId(to), false)
+                .toCompletableFuture()
+                .join())
+        .isInstanceOf(AdminResult.Done.class);
   }
 
   /// Waits until the writer regards the target as live, and then asks for the move.

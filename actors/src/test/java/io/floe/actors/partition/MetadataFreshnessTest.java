@@ -5,7 +5,6 @@ import static io.floe.actors.replication.ReplicationRig.after;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.placement.LivenessView;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
@@ -54,21 +53,6 @@ class MetadataFreshnessTest {
     assertThat(topics).filteredOn(freshness::isStale).containsExactly(brief);
     pass(1);
     assertThat(topics).filteredOn(freshness::isStale).containsExactly(compacted, brief);
-  }
-
-  @Test
-  void aWritersViewHasEveryTopicThatItsNodeHasApplied() {
-    found(FeatureLevel.INITIAL);
-    LivenessView lagging = LivenessView.of(state, List.of(OTHER.id()));
-    TopicId applied = create(Map.of());
-    MetadataFreshness freshness = new MetadataFreshness(state, clock::get);
-    create(Map.of());
-    LivenessView ahead = lagging.with(state);
-
-    assertThat(freshness.updated(lagging).metadata().topic(applied)).isNotNull();
-    assertThat(freshness.updated(lagging).live()).containsExactly(OTHER.id());
-    assertThat(freshness.updated(ahead)).isSameAs(ahead);
-    assertThat(freshness.updated(null)).isNull();
   }
 
   @Test

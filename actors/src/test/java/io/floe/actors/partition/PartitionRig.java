@@ -11,6 +11,7 @@ import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.Refusal;
+import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
 import io.floe.model.NodeId;
@@ -59,9 +60,10 @@ final class PartitionRig {
   ServedPartition served;
   final ActorRef<PartitionCommand> router;
   final WriterId self = new WriterId(new NodeId(1), new ProcessIncarnation(1));
-  private MetadataState state;
+  private volatile MetadataState state;
 
   volatile boolean isMetadataAnswering = true;
+  volatile boolean hasLivenessView;
 
   PartitionRig(ActorTestKit kit, int segmentsBefore) {
     this(kit, segmentsBefore, SEGMENT_BYTES, Runnable::run);
@@ -98,7 +100,7 @@ final class PartitionRig {
             fatal::add,
             DISK_STALL_MAX,
             null,
-            () -> null,
+            () -> hasLivenessView ? LivenessView.of(state, List.of(self.node())) : null,
             () -> isMetadataAnswering,
             mayBlock,
             (partition, segment) -> {},
