@@ -128,8 +128,10 @@ final class ThreeNodes implements AutoCloseable {
     return dir.resolve("n" + id);
   }
 
-  /// Stops a node.
+  /// Stops a node, once all are members of the Pekko cluster, as they are when `floe start` reports
+  /// them ready. A node that is still joining cannot leave, and would count as crashed.
   void stop(int id) {
+    eventually(() -> nodes.values().stream().allMatch(FloeNode::isMember) ? id : null);
     Objects.requireNonNull(nodes.remove(id)).close();
   }
 
