@@ -163,18 +163,12 @@ final class GroupFailoverMultiJvmTest {
     return found == null ? -1 : found.offset();
   }
 
-  /// The tool may ask before the reader's first heartbeat has made the group.
-  private int coordinatorWhenKnown(Admin admin, String group) throws Exception {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    while (true) {
-      try {
-        return coordinator(admin, group);
-      } catch (ExecutionException e) {
-        if (System.nanoTime() > end) {
-          throw e;
-        }
-        Thread.sleep(100);
-      }
+  /// A classic consumer joins its group only while it polls.
+  private static void awaitAssignment(KafkaConsumer<byte[], byte[]> reader) {
+    long deadline = System.nanoTime() + Duration.ofSeconds(90).toNanos();
+    while (reader.assignment().isEmpty()) {
+      assertThat(System.nanoTime()).as("the reader has not joined").isLessThan(deadline);
+      reader.poll(Duration.ofMillis(100));
     }
   }
 
@@ -249,6 +243,7 @@ final class GroupFailoverMultiJvmTest {
             Admin admin = admin()) {
           reader.subscribe(List.of(TOPIC));
           int killed = -1;
+          awaitAssignment(reader);
           long deadline = System.nanoTime() + Duration.ofSeconds(90).toNanos();
           for (int round = 0; round < 60 || read.size() < sent.size(); round++) {
             assertThat(System.nanoTime())
@@ -266,7 +261,7 @@ final class GroupFailoverMultiJvmTest {
               sent.add(value);
             }
             if (round == 25) {
-              killed = coordinatorWhenKnown(admin, "readers-" + protocol);
+              killed = coordinator(admin, "readers-" + protocol);
               cluster.kill(killed);
             }
             for (ConsumerRecord<byte[], byte[]> record : reader.poll(Duration.ofMillis(100))) {
