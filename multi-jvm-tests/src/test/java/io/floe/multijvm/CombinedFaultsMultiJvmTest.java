@@ -35,7 +35,7 @@ final class CombinedFaultsMultiJvmTest {
             new Schedule.Step(5, FaultKind.PAUSE, QUIET, 1, HOLD),
             new Schedule.Step(6, FaultKind.BIT_FLIP, QUIET, 2, DOWN),
             new Schedule.Step(7, FaultKind.DISK_WIPED, QUIET, 1, DOWN));
-    Schedule schedule = new Schedule(1, steps.subList(0, Suite.scale(2, steps.size())));
+    Schedule schedule = new Schedule(1, steps.subList(0, Suite.scale(1, steps.size())));
     NemesisRun.requireClean(
         fixture.withPartitions(
             options.withFaultyDisks().with("floe.metadata.replace-wiped-after", "5s")),

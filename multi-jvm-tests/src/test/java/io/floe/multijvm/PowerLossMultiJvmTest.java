@@ -34,6 +34,7 @@ final class PowerLossMultiJvmTest {
   @TempDir Path temporary;
 
   @Test
+  @Tag("full")
   void keepsAckedRecordsWhenTheDiskLosesItsPowerUnderLoad() throws Throwable {
     cutPowerUnderLoad("ext4");
   }

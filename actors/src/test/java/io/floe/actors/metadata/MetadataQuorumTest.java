@@ -27,6 +27,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -231,6 +232,7 @@ class MetadataQuorumTest {
 
   /// It could vote twice, and would end what the living node writes.
   @Test
+  @Tag("full")
   void aCopyOfALiveNodesDirectoryIsRefused() throws IOException {
     formThree();
     kill(2);

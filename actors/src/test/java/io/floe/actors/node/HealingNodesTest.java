@@ -85,6 +85,7 @@ class HealingNodesTest {
   }
 
   @Test
+  @Tag("full")
   void damagedSealedCopyIsFoundByTheBackgroundScrubAndMadeAnew() throws Exception {
     cluster = ThreeNodes.start(dir, "floe.replication.scrub-interval = 3 s");
     PartitionId partition = filled(Map.of("segment.bytes", "16384"));

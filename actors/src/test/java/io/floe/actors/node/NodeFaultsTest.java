@@ -64,7 +64,7 @@ class NodeFaultsTest {
     System.out.println("NodeFaultsTest: -Dfloe.seed=" + seed);
     Random random = new Random(seed);
     TreeMap<Long, String> acknowledged = new TreeMap<>();
-    for (int life = 0; life < 4; life++) {
+    for (int life = 0; life < (Boolean.getBoolean("floe.test.full") ? 4 : 2); life++) {
       FloeNode node = start(random.nextLong(), "floe.node.drain-timeout = 100 ms");
       if (life == 0) {
         createTopic(node, "t", 1, SMALL_SEGMENTS);

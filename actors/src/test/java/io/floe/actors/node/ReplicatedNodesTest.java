@@ -337,6 +337,7 @@ class ReplicatedNodesTest {
 
   /// Without an operator: nothing is lost with the disk.
   @Test
+  @Tag("full")
   void aWipedNodeIsReplacedAndFilledAgain() throws Exception {
     String impatient = "floe.metadata.replace-wiped-after = 2 s";
     startThree(impatient);

@@ -58,6 +58,7 @@ class WalrusMistakesTest {
   /// Rolls while 16 clients write: there, a write that lands after the count for the seal was taken
   /// is acknowledged and never delivered.
   @Test
+  @Tag("full")
   void b9EverythingAcknowledgedAroundARollIsDelivered() throws Exception {
     cluster = ThreeNodes.start(dir, "");
     PartitionId partition = cluster.create("t", 3, Map.of("segment.bytes", "1024"));

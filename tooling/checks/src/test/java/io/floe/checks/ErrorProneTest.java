@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// As a part of each compilation, the checkers would be loaded and warmed up some fifty times, and
 /// every test and every user's build would wait for them. Here they are on the JVM's class path.
 ///
-/// The files of the last release have passed Error Prone, so only the full suite gives them to it
+/// The files of [#CHECKED_COMMIT] have passed Error Prone, so only the full suite gives them to it
 /// again. NullAway always checks all main code, since a change can make an unchanged caller wrong.
 final class ErrorProneTest {
   private static final Path ROOT = Path.of(System.getProperty("floe.root"));
@@ -43,16 +43,18 @@ final class ErrorProneTest {
   private static final Pattern RELEASE = Pattern.compile("<maven\\.compiler\\.release>(\\d+)<");
   private static final String THIS_CLASS_PATH = System.getProperty("java.class.path");
   private static final String THIS_RELEASE = Integer.toString(Runtime.version().feature());
-  private static final String LAST_RELEASE = "f6c97e7d";
 
-  private static ReleasedSources released;
+  /// A commit on main that passed this test. Every file that differs from it is checked.
+  private static final String CHECKED_COMMIT = "0ba57939";
+
+  private static CheckedSources checked;
 
   @BeforeAll
-  static void readTheLastRelease() throws Exception {
-    released =
+  static void readTheCheckedCommit() throws Exception {
+    checked =
         Boolean.getBoolean("floe.test.full")
-            ? ReleasedSources.NONE
-            : ReleasedSources.of(ROOT, LAST_RELEASE);
+            ? CheckedSources.NONE
+            : CheckedSources.of(ROOT, CHECKED_COMMIT);
   }
 
   static Stream<String> modules() throws IOException {
@@ -78,7 +80,7 @@ final class ErrorProneTest {
             Files.readString(module.resolve("target/checks-classpath")));
     Matcher own = RELEASE.matcher(Files.readString(module.resolve("pom.xml")));
 
-    assertThat(findings(module, classPath, own.find() ? own.group(1) : THIS_RELEASE, released))
+    assertThat(findings(module, classPath, own.find() ? own.group(1) : THIS_RELEASE, checked))
         .as(name)
         .isEmpty();
   }
@@ -87,7 +89,7 @@ final class ErrorProneTest {
   void findsPlantedMistakes(@TempDir Path module) throws IOException {
     plantMistakes(module);
 
-    assertThat(findings(module, THIS_CLASS_PATH, THIS_RELEASE, released))
+    assertThat(findings(module, THIS_CLASS_PATH, THIS_RELEASE, checked))
         .satisfiesExactlyInAnyOrder(
             finding -> assertThat(finding).contains("main/java/Planted.java:5: [UnusedVariable]"),
             finding -> assertThat(finding).contains("main/java/Planted.java:8: [NullAway]"),
@@ -95,11 +97,11 @@ final class ErrorProneTest {
   }
 
   @Test
-  void checksOnlyNullnessInReleasedSources(@TempDir Path module) throws IOException {
+  void checksOnlyNullnessInCheckedSources(@TempDir Path module) throws IOException {
     plantMistakes(module);
     // What `git hash-object` prints for the planted file.
-    ReleasedSources planted =
-        new ReleasedSources(Set.of("8af001699a7df85c482c0ef557fbfaabbf6fe049"));
+    CheckedSources planted =
+        new CheckedSources(Set.of("8af001699a7df85c482c0ef557fbfaabbf6fe049"));
 
     assertThat(findings(module, THIS_CLASS_PATH, THIS_RELEASE, planted))
         .singleElement()
@@ -108,8 +110,8 @@ final class ErrorProneTest {
   }
 
   @Test
-  void countsNothingAsReleasedWithoutTheCommit(@TempDir Path empty) throws Exception {
-    assertThat(ReleasedSources.of(empty, LAST_RELEASE).objectIds()).isEmpty();
+  void countsNothingAsCheckedWithoutTheCommit(@TempDir Path empty) throws Exception {
+    assertThat(CheckedSources.of(empty, CHECKED_COMMIT).objectIds()).isEmpty();
   }
 
   private static void plantMistakes(Path module) throws IOException {
@@ -132,9 +134,9 @@ final class ErrorProneTest {
   }
 
   private static List<String> findings(
-      Path module, String classPath, String release, ReleasedSources released) throws IOException {
-    Map<Boolean, List<Path>> main = byBeingIn(released, module.resolve("src/main/java"));
-    Map<Boolean, List<Path>> tests = byBeingIn(released, module.resolve("src/test/java"));
+      Path module, String classPath, String release, CheckedSources checked) throws IOException {
+    Map<Boolean, List<Path>> main = byBeingIn(checked, module.resolve("src/main/java"));
+    Map<Boolean, List<Path>> tests = byBeingIn(checked, module.resolve("src/test/java"));
     return Stream.of(
             analyze(main.get(false), classPath, release, "-Xep:NullAway:ERROR"),
             analyze(main.get(true), classPath, release, "-XepDisableAllChecks -Xep:NullAway:ERROR"),
@@ -143,12 +145,12 @@ final class ErrorProneTest {
         .toList();
   }
 
-  private static Map<Boolean, List<Path>> byBeingIn(ReleasedSources released, Path sources)
+  private static Map<Boolean, List<Path>> byBeingIn(CheckedSources checked, Path sources)
       throws IOException {
     try (Stream<Path> paths = Files.isDirectory(sources) ? Files.walk(sources) : Stream.empty()) {
       return paths
           .filter(path -> path.toString().endsWith(".java"))
-          .collect(Collectors.partitioningBy(released::contains));
+          .collect(Collectors.partitioningBy(checked::contains));
     }
   }
 

@@ -41,6 +41,7 @@ final class OfferedInterfacesTest {
   }
 
   @Test
+  @Tag("full")
   void keepsJsonFieldsExitCodesAndAdminOperations() throws Exception {
     assertKept(OperatorSession.observe(directory), RecordRelease.SESSION);
   }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Every failure names its seed; `./floe dev sim --raft --seed N` tells its story.
 class RaftGroupSimulationTest {
-  private static final int SEEDS = 250;
+  private static final int SEEDS = Boolean.getBoolean("floe.test.full") ? 250 : 60;
   private static final int STEPS = 3_000;
 
   private static RaftSimulation.Report run(long seed, int steps) {
@@ -50,7 +50,7 @@ class RaftGroupSimulationTest {
   /// Each run ends with one false signal, which must depose no leader, and with a leader's crash.
   @Test
   void keepsEveryPromiseWithTrueAndFalseCrashSignals() {
-    int seeds = Boolean.getBoolean("floe.test.full") ? 400 : 30;
+    int seeds = Boolean.getBoolean("floe.test.full") ? 400 : 15;
     Map<RaftFault, Long> faults = new EnumMap<>(RaftFault.class);
     for (long seed = 1; seed <= seeds; seed++) {
       RaftSimulation.Plan plan = new RaftSimulation.Plan(seed, STEPS, null, true);

@@ -101,7 +101,10 @@ final class CompactionSimulationTest {
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
   void catchesAPlantedBug(CompactionBug bug) {
-    search(bug, recordedSeed(bug));
+    long seed = search(bug, recordedSeed(bug));
+    if (seed != recordedSeed(bug)) {
+      System.out.println("RESULT to shorten this test, record seed " + seed + " for " + bug);
+    }
   }
 
   @ParameterizedTest

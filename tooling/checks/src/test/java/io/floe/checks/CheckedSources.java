@@ -10,12 +10,12 @@ import java.util.HexFormat;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The contents of a release's files, as git's object ids. A file that only moved keeps its id.
-record ReleasedSources(Set<String> objectIds) {
-  static final ReleasedSources NONE = new ReleasedSources(Set.of());
+/// The contents of a commit's files, as git's object ids. A file that only moved keeps its id.
+record CheckedSources(Set<String> objectIds) {
+  static final CheckedSources NONE = new CheckedSources(Set.of());
 
   /// Has no files if git is missing or the checkout lacks the commit.
-  static ReleasedSources of(Path checkout, String commit) throws IOException, InterruptedException {
+  static CheckedSources of(Path checkout, String commit) throws IOException, InterruptedException {
     // Through env, so that a missing git is an exit code too.
     Process git =
         new ProcessBuilder("env", "git", "ls-tree", "-r", commit)
@@ -26,7 +26,7 @@ record ReleasedSources(Set<String> objectIds) {
     if (git.waitFor() != 0) {
       return NONE;
     }
-    return new ReleasedSources(
+    return new CheckedSources(
         listing.lines().map(line -> line.split("\\s", -1)[2]).collect(Collectors.toSet()));
   }
 
