@@ -103,9 +103,7 @@ final class RollingUpgradeMultiJvmTest {
 
       awaitHealthy(cluster, 3);
       assertThat(cluster.stop(3, READY_LIMIT)).isZero();
-      // The message depends on what the old release reads first, as docs/operating/upgrade.md says.
-      assertThat(refusedStart(cluster, 3, old))
-          .containsAnyOf(TOO_OLD, "format version 7", "tail record of unknown kind 3");
+      assertThat(refusedStart(cluster, 3, old)).contains("store.meta has format version 2");
       assertThat(refusedStart(cluster, 4, old)).contains(TOO_OLD);
       cluster.install(3, today);
       cluster.launch(3).awaitReady(READY_LIMIT);

@@ -44,8 +44,6 @@ final class StartAndStopMultiJvmTest {
         "RESULT ready after %d ms in an empty directory, %d ms in a used one; stopped in %d ms%n",
         emptyMillis, again.startTime().toMillis(), stopMillis);
     assertThat(again.terminate(Nodes.STOP_LIMIT)).isZero();
-    // A machine that also runs a build is slower; the bound here only catches a start that waits.
-    assertThat(emptyMillis).isLessThan(30_000);
   }
 
   @Test

@@ -32,6 +32,7 @@ public final class Tlc implements AutoCloseable {
           "SegmentsTrace.tla",
           "SegmentsTrace.cfg",
           "Groups.tla",
+          "Journal.tla",
           "Compaction.tla",
           "Transactions.tla",
           "TransactionalOffsets.tla");
@@ -85,10 +86,18 @@ public final class Tlc implements AutoCloseable {
     return check("Compaction", configuration);
   }
 
+  /// Checks a configuration of the store's journal, e.g. `journal/small/Reuse.cfg`.
+  public TlcResult checkJournal(String configuration) {
+    return check("Journal", configuration);
+  }
+
   /// Checks a configuration, of whichever module its directory says.
   TlcResult checkAny(String configuration) {
     if (configuration.startsWith("compaction/")) {
       return checkCompaction(configuration);
+    }
+    if (configuration.startsWith("journal/")) {
+      return checkJournal(configuration);
     }
     if (configuration.startsWith("transactions/")) {
       return checkTransactions(configuration);

@@ -17,7 +17,7 @@ public interface OpenSegment {
   enum Space {
     /// The next `sizeBytes` can be appended now.
     READY,
-    /// The file grows in the background, or too many bytes are in flight;
+    /// The segment is being made ready, or too many bytes wait for the disk;
     /// [DurabilityListener#onSpace] tells when to ask again.
     PREPARING,
     /// The disk is full; [DurabilityListener#onSpace] tells when it no longer is.
@@ -38,7 +38,7 @@ public interface OpenSegment {
   default void allowReserve() {}
 
   /// Gives back what was reserved and is not going to be appended: until then the segment stays
-  /// ready for it, with an open file and its last block in memory, however long it is idle.
+  /// ready for it, with its last block in memory, however long it is idle.
   void giveBack();
 
   /// Takes one batch or several consecutive ones: copies their bytes once, stamps base offsets and

@@ -30,9 +30,9 @@ public interface SegmentStore extends AutoCloseable {
   /// Nobody asks for [#recovered()] any more: their producer tables leave memory.
   default void forgetRecovered() {}
 
-  /// From now on small appends become durable in the tail journal, and reach their files later in
-  /// larger writes. Releases without feature level 5 cannot open such a journal.
-  void journalSmallAppends();
+  /// Lets the store use a newer format for its journal, as soon as it has recorded that. Releases
+  /// that lack the format can no longer open the store. Never lowers the format.
+  CompletionStage<Void> raiseJournalFormat(JournalFormat format);
 
   /// Begins a segment. Cheap: nothing is created before the first append.
   ///

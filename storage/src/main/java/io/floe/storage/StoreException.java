@@ -59,6 +59,14 @@ public final class StoreException extends Exception {
     }
   }
 
+  /// Returns this exception if its category is NO_SPACE, which can pass, and throws it otherwise.
+  public StoreException requireNoSpace() throws StoreException {
+    if (category != Category.NO_SPACE) {
+      throw this;
+    }
+    return this;
+  }
+
   /// The same fault of category DAMAGED, with the place where reading may go on.
   public StoreException readableFrom(long offset) {
     return new StoreException(category, String.valueOf(getMessage()), this, offset);

@@ -10,7 +10,8 @@ import java.util.Locale;
 /// @param inflightBytesMax appended and not yet durable bytes in the whole store before
 ///   [OpenSegment#reserve] answers PREPARING
 /// @param tailCacheBytes memory for recently appended bytes
-/// @param openFilesMax files kept open for appends; idle ones are closed beyond it. Half as many
+/// @param writeBackBytes memory for durable bytes that only the journal has
+/// @param openFilesMax files kept open for writing; idle ones are closed beyond it. Half as many
 ///   again stay open for reads. Lowered when the process may not open so many
 /// @param indexIntervalBytes bytes between two entries of the sparse index; 128 KiB where a segment
 ///   was idle
@@ -22,6 +23,7 @@ public record StoreSettings(
     Io io,
     long inflightBytesMax,
     long tailCacheBytes,
+    long writeBackBytes,
     int openFilesMax,
     int indexIntervalBytes,
     long hotFileBytes,
@@ -53,6 +55,7 @@ public record StoreSettings(
         io,
         inflightBytesMax,
         tailCacheBytes,
+        writeBackBytes,
         files,
         indexIntervalBytes,
         hotFileBytes,
@@ -62,8 +65,17 @@ public record StoreSettings(
   /// The defaults, for a directory. The store's memory stays below half of the JVM's limit on
   /// direct memory.
   public static StoreSettings of(Path directory) {
-    long tailCacheBytes = Math.min(128L << 20, DirectMemory.limitBytes() / 4);
+    long tailCacheBytes = Math.min(128L << 20, DirectMemory.limitBytes() / 6);
+    long writeBackBytes = Math.min(256L << 20, DirectMemory.limitBytes() / 6);
     return new StoreSettings(
-        directory, Io.AUTO, tailCacheBytes / 2, tailCacheBytes, 4096, 16 << 10, 64L << 20, 8);
+        directory,
+        Io.AUTO,
+        tailCacheBytes / 2,
+        tailCacheBytes,
+        writeBackBytes,
+        4096,
+        16 << 10,
+        64L << 20,
+        8);
   }
 }

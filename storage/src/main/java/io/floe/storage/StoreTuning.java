@@ -3,67 +3,80 @@ package io.floe.storage;
 /// What tests set otherwise than users ever would.
 ///
 /// @param journalBytes first size of each file of the tail journal
-/// @param idleNanos how long a segment is not used before its file is closed
+/// @param idleNanos how long a segment is not used before it gives up its memory and its open file
 /// @param ioDepth operations in flight
 /// @param poolIdleNanos how long a file waits to be used again before its bytes go back to the file
 ///   system
-/// @param allocateGroupBytes from how many bytes in a group on a segment's file grows by blocks
-///   that are not written in advance (ADR 0011)
+/// @param burstSegments so many new segments that wait at once get their files only later
 /// @param checkpointBytes a checkpoint is written when so many bytes came since the last one, and
 ///   when the store is closed: about as many are read after a crash
 /// @param checkpointSegmentBytes smaller segments are not in it
-/// @param writeLaterNanos how long the last block of a segment stays in the journal alone at most,
-///   until its write begins; 0 writes it with each group (ADR 0014)
+/// @param writeBackNanos how long bytes stay in the journal alone at most, until their flush begins
+/// @param format the lowest that the store uses
 public record StoreTuning(
     long journalBytes,
     long idleNanos,
     int ioDepth,
     long poolIdleNanos,
-    int allocateGroupBytes,
+    int burstSegments,
     long checkpointBytes,
     long checkpointSegmentBytes,
-    long writeLaterNanos) {
-  private static final long WRITE_LATER_NANOS = 100_000_000L;
-  private static final int ALLOCATE_GROUP_BYTES = 64 << 10;
+    long writeBackNanos,
+    JournalFormat format) {
+  /// Long enough for a topic that fills a segment within it to find the file of the one that just
+  /// went, short enough that what was deleted is free within a minute.
+  private static final long POOL_IDLE_NANOS = 30_000_000_000L;
 
-  /// At the fullest, some two hundred groups of sixteen segments between two switches.
+  /// Also bounds the age of the records that only the journal has.
+  private static final long IDLE_NANOS = 30_000_000_000L;
+
   private static final long JOURNAL_BYTES = 16 << 20;
-
   private static final long SMALL_JOURNAL_BYTES = 1 << 20;
 
-  public static final StoreTuning DEFAULT = new StoreTuning(JOURNAL_BYTES, 30_000_000_000L, 256);
+  public static final StoreTuning DEFAULT = new StoreTuning(JOURNAL_BYTES, IDLE_NANOS, 256);
 
+  /// The tuning of a node or an embedded log, which raises the format itself.
+  ///
   /// A store that keeps little in memory gets small journals: both are written when it is made, and
   /// those of a test wait for that.
   public static StoreTuning of(StoreSettings settings) {
     long journalBytes =
         Math.clamp(settings.tailCacheBytes() / 8, SMALL_JOURNAL_BYTES, JOURNAL_BYTES);
-    return new StoreTuning(journalBytes, 30_000_000_000L, 256);
+    return new StoreTuning(journalBytes, IDLE_NANOS, 256).withFormat(JournalFormat.ENDS);
   }
 
-  /// Long enough for a topic that fills a segment within it to find the file of the one that just
-  /// went, short enough that what was deleted is free within a minute.
+  /// With the newest format.
   public StoreTuning(long journalBytes, long idleNanos, int ioDepth) {
     this(
         journalBytes,
         idleNanos,
         ioDepth,
-        30_000_000_000L,
-        ALLOCATE_GROUP_BYTES,
+        POOL_IDLE_NANOS,
+        8,
         4L << 30,
         1 << 20,
-        WRITE_LATER_NANOS);
+        idleNanos,
+        JournalFormat.WRITE_AHEAD);
   }
 
-  public StoreTuning withWriteLaterNanos(long nanos) {
+  public StoreTuning withWriteBackNanos(long nanos) {
+    return with(nanos, format);
+  }
+
+  public StoreTuning withFormat(JournalFormat lowest) {
+    return with(writeBackNanos, lowest);
+  }
+
+  private StoreTuning with(long nanos, JournalFormat lowest) {
     return new StoreTuning(
         journalBytes,
         idleNanos,
         ioDepth,
         poolIdleNanos,
-        allocateGroupBytes,
+        burstSegments,
         checkpointBytes,
         checkpointSegmentBytes,
-        nanos);
+        nanos,
+        lowest);
   }
 }

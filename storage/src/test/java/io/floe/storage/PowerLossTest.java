@@ -45,28 +45,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// differ from run to run. A mistake that a seed has found comes back within some runs of it, not
 /// always in the first.
 class PowerLossTest {
-  /// So small that most histories switch journal files. Half of the histories have files that grow
-  /// by blocks that were never written. In a third each group writes its last blocks, in another
-  /// one they stay in the journal for as long as they may.
+  /// So small that most histories switch journal files. In half of the histories new segments get
+  /// their files with their first flush. In a third each group is flushed at once, and in another
+  /// third only the checkpoint flushes. A fifth write what 0.1.0 reads, and a fifth what 0.2.0
+  /// does.
   static StoreTuning tuning(long seed) {
-    long later = List.of(0L, 5_000_000L, 3_600_000_000_000L).get((int) (seed % 3));
+    long writeBack = List.of(0L, 5_000_000L, 3_600_000_000_000L).get((int) (seed % 3));
     return new StoreTuning(
-        48 << 10,
+        seed % 7 == 0 ? 192 << 10 : 48 << 10,
         2_000_000L,
         64,
         30_000_000_000L,
-        seed % 2 == 0 ? 1 : 64 << 10,
+        seed % 2 == 0 ? 1 : 8,
         32 << 10,
         1,
-        later);
+        writeBack,
+        List.of(JournalFormat.values()).get((int) Math.min(2, seed % 5)));
   }
 
-  /// In a fifth of the histories the store writes only what the first release could read.
-  static boolean journalsAppends(long seed) {
-    return seed % 5 != 0;
-  }
-
-  /// Mostly small, some of several blocks, and a few that are written before their group.
+  /// Mostly small, some of several blocks, and a few that are too large for the journal.
   static int batchBytes(Random random) {
     int kind = random.nextInt(10);
     return kind == 0 ? 33_000 + random.nextInt(9_000) : random.nextInt(kind < 3 ? 9_000 : 700);
@@ -203,6 +200,7 @@ class PowerLossTest {
           StoreSettings.Io.FILE_CHANNEL,
           1 << 20,
           random.nextBoolean() ? 64 << 10 : 16 << 20,
+          random.nextBoolean() ? 16 << 10 : 16 << 20,
           random.nextBoolean() ? 2 : 64,
           512,
           32 << 10,
@@ -223,11 +221,7 @@ class PowerLossTest {
     }
 
     private SegmentStore open(StorageIo io) throws StoreException {
-      SegmentStore store = SegmentStores.open(settings(), tuning(seed), () -> disk.apply(io));
-      if (journalsAppends(seed)) {
-        store.journalSmallAppends();
-      }
-      return store;
+      return SegmentStores.open(settings(), tuning(seed), () -> disk.apply(io));
     }
 
     private FaultyIo faulty() {
@@ -236,9 +230,6 @@ class PowerLossTest {
               FileChannelIo.create(64), root.resolve("attic" + round), random.nextLong());
       io.limitSpace(1L << 40);
       io.reorderCompletions(random.nextBoolean());
-      if (random.nextBoolean()) {
-        io.shareSyncs();
-      }
       return io;
     }
 
@@ -347,6 +338,11 @@ class PowerLossTest {
                   .seal(model.spec.id(), model.sealAt, TestLog.TABLE)
                   .toCompletableFuture()
                   .thenRun(() -> model.isSealDone = true));
+        }
+        case 7 -> {
+          if (random.nextInt(8) == 0) {
+            running.add(store.raiseJournalFormat(JournalFormat.WRITE_AHEAD).toCompletableFuture());
+          }
         }
         case 6 -> {
           List<Model> all = new ArrayList<>(models.values());

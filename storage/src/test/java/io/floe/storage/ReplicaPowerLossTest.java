@@ -230,6 +230,7 @@ class ReplicaPowerLossTest {
           StoreSettings.Io.FILE_CHANNEL,
           1 << 20,
           random.nextBoolean() ? 64 << 10 : 16 << 20,
+          16 << 20,
           random.nextBoolean() ? 2 : 64,
           512,
           32 << 10,
@@ -250,12 +251,7 @@ class ReplicaPowerLossTest {
     }
 
     private SegmentStore open(StorageIo io) throws StoreException {
-      SegmentStore store =
-          SegmentStores.open(settings(), PowerLossTest.tuning(seed), () -> disk.apply(io));
-      if (PowerLossTest.journalsAppends(seed)) {
-        store.journalSmallAppends();
-      }
-      return store;
+      return SegmentStores.open(settings(), PowerLossTest.tuning(seed), () -> disk.apply(io));
     }
 
     private FaultyIo faulty() {
@@ -264,9 +260,6 @@ class ReplicaPowerLossTest {
               FileChannelIo.create(64), root.resolve("attic" + round), random.nextLong());
       io.limitSpace(1L << 40);
       io.reorderCompletions(random.nextBoolean());
-      if (random.nextBoolean()) {
-        io.shareSyncs();
-      }
       return io;
     }
 

@@ -12,7 +12,11 @@ final class SmallJvmTest {
     public static void main(String[] arguments) {
       StoreSettings settings = StoreSettings.of(Path.of("unused"));
       System.out.println(
-          (settings.tailCacheBytes() >> 20) + " " + (settings.inflightBytesMax() >> 20));
+          (settings.tailCacheBytes() >> 20)
+              + " "
+              + (settings.inflightBytesMax() >> 20)
+              + " "
+              + (settings.writeBackBytes() >> 20));
     }
   }
 
@@ -29,7 +33,7 @@ final class SmallJvmTest {
                 Program.class.getName())
             .start();
 
-    assertThat(process.inputReader().readLine()).isEqualTo("16 8");
+    assertThat(process.inputReader().readLine()).isEqualTo("10 5 10");
     assertThat(process.waitFor()).isZero();
   }
 }

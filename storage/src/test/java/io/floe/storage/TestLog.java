@@ -99,6 +99,14 @@ public final class TestLog implements DurabilityListener {
     return baseOffset;
   }
 
+  /// Appends batches of one record, each in a commit group of its own.
+  public void appendOneByOne(int batches, int valueBytes) throws InterruptedException {
+    for (int i = 0; i < batches; i++) {
+      append(batch(valueBytes, i, 1));
+      awaitDurable();
+    }
+  }
+
   /// A recovery write: waits for room, then appends. False when the attempt is refused.
   public boolean appendRecovery(long attempt, ByteBuffer batches) throws InterruptedException {
     OpenSegment.Space answer = await(() -> segment().reserveRecovery(attempt, batches.remaining()));

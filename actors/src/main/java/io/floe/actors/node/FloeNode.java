@@ -199,6 +199,7 @@ public final class FloeNode implements AutoCloseable {
         StoreSettings.Io.of("floe.store.io", config.getString("io")),
         config.getBytes("inflight-bytes-max"),
         config.getBytes("tail-cache-bytes"),
+        config.getBytes("write-back-bytes"),
         config.getInt("open-files-max"),
         Math.toIntExact(config.getBytes("index-interval-bytes")),
         config.getBytes("hot-file-bytes"),

@@ -23,7 +23,8 @@ public final class MemoryBudgets {
 
   private static final long MIB = 1 << 20;
   private static final String TAIL_CACHE = "floe.store.tail-cache-bytes";
-  private static final List<String> OF_STORE = List.of(TAIL_CACHE, "floe.store.inflight-bytes-max");
+  private static final List<String> OF_STORE =
+      List.of(TAIL_CACHE, "floe.store.inflight-bytes-max", "floe.store.write-back-bytes");
   private static final List<String> OF_KAFKA =
       List.of("floe.gateway.request-memory", "floe.gateway.response-memory");
   private static final String NATIVE_REQUESTS = "floe.native.request-memory";

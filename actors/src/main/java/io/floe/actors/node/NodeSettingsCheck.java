@@ -142,6 +142,7 @@ public final class NodeSettingsCheck {
     bytes("floe.store.inflight-bytes-max", 1, Long.MAX_VALUE);
     duration("floe.store.stall-max", MILLISECOND, AGE_MAX);
     bytes("floe.store.tail-cache-bytes", 0, Long.MAX_VALUE);
+    bytes("floe.store.write-back-bytes", 1, Long.MAX_VALUE);
     number("floe.store.open-files-max", 1);
     bytes("floe.store.index-interval-bytes", 1, Integer.MAX_VALUE);
     bytes("floe.store.hot-file-bytes", 0, Long.MAX_VALUE);

@@ -59,6 +59,7 @@ final class StoppedStore implements AutoCloseable {
                 StoreSettings.Io.FILE_CHANNEL,
                 defaults.inflightBytesMax(),
                 defaults.tailCacheBytes(),
+                defaults.writeBackBytes(),
                 defaults.openFilesMax(),
                 defaults.indexIntervalBytes(),
                 defaults.hotFileBytes(),

@@ -13,6 +13,7 @@ import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.storage.JournalFormat;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -105,10 +106,18 @@ public final class Partitions {
     freshness.applied(metadata);
   }
 
-  private void noteFeatures() {
-    if (metadata.featureLevel().isAtLeast(FeatureLevel.COMPACTION)) {
-      shared.store().journalSmallAppends();
+  private static JournalFormat journalFormat(FeatureLevel level) {
+    if (level.isAtLeast(FeatureLevel.CLUSTER_SETTINGS)) {
+      return JournalFormat.WRITE_AHEAD;
     }
+    return level.isAtLeast(FeatureLevel.COMPACTION)
+        ? JournalFormat.SMALL_APPENDS
+        : JournalFormat.ENDS;
+  }
+
+  private void noteFeatures() {
+    // If a full disk prevents it, the next change of the metadata tries again.
+    var _ = shared.store().raiseJournalFormat(journalFormat(metadata.featureLevel()));
     if (metadata.topic(TopicId.TRANSACTION_STATE) != null) {
       shared.footers().outcomes().transactionsEnabled();
     }

@@ -34,7 +34,7 @@ final class MemoryBudgetsTest {
   void leavesBudgetsThatFit() {
     Config config = given("floe.store.tail-cache-bytes = 512MiB");
 
-    assertThat(jvm(768).fitDirect(config, false)).isSameAs(config);
+    assertThat(jvm(1024).fitDirect(config, false)).isSameAs(config);
     assertThat(warnings).isEmpty();
   }
 
@@ -42,20 +42,21 @@ final class MemoryBudgetsTest {
   void lowersTheDefaultsOnceAndNamesTheFlagThatKeepsThem() {
     Config fitted = jvm(128).fitDirect(given(""), false);
 
-    assertThat(storeMib(fitted)).containsExactly(54L, 27L);
+    assertThat(storeMib(fitted)).containsExactly(34L, 17L);
+    assertThat(fitted.getBytes("floe.store.write-back-bytes")).isEqualTo(34 * MIB);
     assertThat(jvm(128).fitDirect(fitted, false)).isSameAs(fitted);
-    assertThat(storeMib(jvm(288).fitDirect(given(""), false))).containsExactly(128L, 64L);
+    assertThat(storeMib(jvm(544).fitDirect(given(""), false))).containsExactly(128L, 64L);
     assertThat(warnings)
         .singleElement()
         .asString()
-        .contains("floe.store.tail-cache-bytes to 54 MiB", "-XX:MaxDirectMemorySize=288m");
+        .contains("floe.store.tail-cache-bytes to 34 MiB", "-XX:MaxDirectMemorySize=544m");
   }
 
   @Test
   void keepsAGivenBudgetWhileTheDefaultsCanMakeRoom() {
-    Config fitted = jvm(128).fitDirect(given("floe.store.tail-cache-bytes = 64MiB"), false);
+    Config fitted = jvm(256).fitDirect(given("floe.store.tail-cache-bytes = 64MiB"), false);
 
-    assertThat(storeMib(fitted)).containsExactly(64L, 16L);
+    assertThat(storeMib(fitted)).containsExactly(64L, 22L);
   }
 
   @Test
@@ -63,15 +64,15 @@ final class MemoryBudgetsTest {
     Config config = given("floe.gateway { request-memory = 128MiB, response-memory = 256MiB }");
 
     assertThat(storeMib(jvm(560).fitDirect(config, false))).containsExactly(128L, 64L);
-    assertThat(storeMib(jvm(560).fitDirect(config, true))).containsExactly(64L, 32L);
+    assertThat(storeMib(jvm(560).fitDirect(config, true))).containsExactly(29L, 14L);
   }
 
   @Test
   void lowersAllBudgetsWhenTheGivenOnesLeaveNoRoom() {
     assertThat(storeMib(jvm(1024).fitDirect(given("floe.store.tail-cache-bytes = 1000MiB"), false)))
-        .containsExactly(730L, 46L);
+        .containsExactly(611L, 39L);
     Config unlimited = given("floe.store.inflight-bytes-max = " + Long.MAX_VALUE);
-    assertThat(storeMib(jvm(1024).fitDirect(unlimited, false))).containsExactly(103L, 830L);
+    assertThat(storeMib(jvm(1024).fitDirect(unlimited, false))).containsExactly(85L, 682L);
   }
 
   @Test
@@ -80,7 +81,7 @@ final class MemoryBudgetsTest {
             () -> jvm(1024).fitDirect(given("floe.store.tail-cache-bytes = 1GiB"), false))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll(
-            "floe.store.tail-cache-bytes is 1024 MiB", "-XX:MaxDirectMemorySize=1408m");
+            "floe.store.tail-cache-bytes is 1024 MiB", "-XX:MaxDirectMemorySize=1664m");
   }
 
   @Test

@@ -4,7 +4,6 @@ import static io.floe.actors.node.TestNode.append;
 import static io.floe.actors.node.TestNode.createTopic;
 import static io.floe.actors.node.TestNode.partition;
 import static io.floe.actors.node.TestNode.recordsOf;
-import static io.floe.actors.node.TestNode.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.Seeds;
@@ -126,7 +125,6 @@ class NodeFaultsTest {
       createTopic(node, "t", 1, SMALL_SEGMENTS);
       PartitionLog partition = partition(node, "t", 0);
       TreeMap<Long, String> acknowledged = new TreeMap<>();
-      // Enough for this segment to be filled, not for a footer or the next one.
       for (int i = 0; i < 20; i++) {
         acknowledged.put(TestNode.acked(append(partition, "x".repeat(1_000) + i)), "");
       }
@@ -143,7 +141,6 @@ class NodeFaultsTest {
               AppendResult.Refused.class,
               refused -> assertThat(refused.reason()).isEqualTo(AppendResult.Reason.NO_SPACE));
       assertThat(node.whenFailed().toCompletableFuture()).isNotDone();
-      assertThat(topic(node, "t").partitions().get(0).chain()).hasSizeGreaterThan(1);
       io().heal();
       AppendResult healed = last;
       long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);

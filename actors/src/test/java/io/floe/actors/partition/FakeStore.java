@@ -11,6 +11,7 @@ import io.floe.storage.DurabilityListener;
 import io.floe.storage.Fence;
 import io.floe.storage.FenceAnswer;
 import io.floe.storage.FenceRequest;
+import io.floe.storage.JournalFormat;
 import io.floe.storage.OpenSegment;
 import io.floe.storage.RecoveredSegment;
 import io.floe.storage.ReplicaStatus;
@@ -263,7 +264,9 @@ final class FakeStore implements SegmentStore {
   }
 
   @Override
-  public void journalSmallAppends() {}
+  public CompletionStage<Void> raiseJournalFormat(JournalFormat format) {
+    return CompletableFuture.completedFuture(null);
+  }
 
   @Override
   public List<RecoveredSegment> recovered() {

@@ -11,6 +11,7 @@ import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.InvalidBatchException;
 import io.floe.model.batch.RecordCursor;
+import io.floe.storage.JournalFormat;
 import io.floe.storage.RecoveredSegment;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.SegmentStore;
@@ -90,7 +91,12 @@ public final class EmbeddedLog implements AutoCloseable {
   private EmbeddedLog(SegmentStore store, EmbeddedSettings settings) throws StoreException {
     this.store = store;
     this.settings = settings;
-    store.journalSmallAppends();
+    // A log on a full disk must still open, and does so with the format that it has.
+    store
+        .raiseJournalFormat(JournalFormat.WRITE_AHEAD)
+        .exceptionally(_ -> null)
+        .toCompletableFuture()
+        .join();
     List<RecoveredSegment> found =
         store.recovered().stream()
             .sorted(Comparator.comparing(segment -> segment.spec().id()))

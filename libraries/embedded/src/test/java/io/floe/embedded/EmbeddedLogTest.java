@@ -363,13 +363,29 @@ class EmbeddedLogTest {
   /// A log whose disk is full for some writes.
   private EmbeddedLog openOnFullDisk(Predicate<Transfer> isFull)
       throws StoreException, IOException {
+    return openOnFullDisk(isFull, 64 << 20);
+  }
+
+  private EmbeddedLog openOnFullDisk(Predicate<Transfer> isFull, long writeBackBytes)
+      throws StoreException, IOException {
     FaultyIo io = FaultyIo.around(FileChannelIo.create(32), dir.resolve("attic"), 1);
     io.add(
         Fault.failIf(
             transfer -> transfer.kind() == Transfer.Kind.WRITE && isFull.test(transfer),
             Errno.ENOSPC));
-    return EmbeddedLog.on(
-        SegmentStores.open(StoreSettings.of(dir.resolve("log")), io), EmbeddedSettings.DEFAULT);
+    StoreSettings usual = StoreSettings.of(dir.resolve("log"));
+    StoreSettings settings =
+        new StoreSettings(
+            usual.directory(),
+            usual.io(),
+            usual.inflightBytesMax(),
+            usual.tailCacheBytes(),
+            writeBackBytes,
+            usual.openFilesMax(),
+            usual.indexIntervalBytes(),
+            usual.hotFileBytes(),
+            usual.poolFilesMax());
+    return EmbeddedLog.on(SegmentStores.open(settings, io), EmbeddedSettings.DEFAULT);
   }
 
   /// No file grows on a full disk.
@@ -453,7 +469,8 @@ class EmbeddedLogTest {
       log.topic("old").append(bytes("x"));
     }
     AtomicBoolean isFull = new AtomicBoolean();
-    try (EmbeddedLog log = openOnFullDisk(write -> isFull.get() && isGrowing(write))) {
+    // The journal takes the catalog's changes until the memory for write-back is full.
+    try (EmbeddedLog log = openOnFullDisk(write -> isFull.get() && isGrowing(write), 1 << 20)) {
       EmbeddedTopic topic = log.topic("t");
       topic.append(bytes("r100"));
       EmbeddedCursor cursor = topic.cursor("c");

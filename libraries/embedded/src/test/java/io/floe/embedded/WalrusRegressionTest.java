@@ -154,7 +154,7 @@ class WalrusRegressionTest {
       EmbeddedTopic hurt = log.topic("a");
       for (int i = 0; i < 20; i++) {
         // Too large for the journal, from which recovery would restore it.
-        hurt.append(new byte[40_000]);
+        hurt.append(new byte[140_000]);
       }
       assertThatThrownBy(() -> hurt.appendBatch(List.of()))
           .isInstanceOf(IllegalArgumentException.class);
@@ -164,7 +164,8 @@ class WalrusRegressionTest {
     }
     Path largest;
     try (Stream<Path> files = Files.walk(dir)) {
-      // The data of topic a: nothing else comes near its 800,000 bytes, but for z's 2,001 records.
+      // The data of topic a: nothing else comes near its 2,800,000 bytes, but for z's 2,001
+      // records.
       largest =
           files
               .filter(file -> file.toString().endsWith(".log"))

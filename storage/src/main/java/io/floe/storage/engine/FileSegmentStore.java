@@ -6,6 +6,7 @@ import io.floe.storage.DurabilityListener;
 import io.floe.storage.Fence;
 import io.floe.storage.FenceAnswer;
 import io.floe.storage.FenceRequest;
+import io.floe.storage.JournalFormat;
 import io.floe.storage.OffsetRange;
 import io.floe.storage.OpenSegment;
 import io.floe.storage.RecoveredSegment;
@@ -20,17 +21,22 @@ import io.floe.storage.StoreSettings;
 import io.floe.storage.StoreStatistics;
 import io.floe.storage.StoreTuning;
 import io.floe.storage.files.BootMarker;
-import io.floe.storage.files.FileAllocator;
+import io.floe.storage.files.DataFileOpener;
 import io.floe.storage.files.FilePool;
 import io.floe.storage.files.GroupedTasks;
+import io.floe.storage.files.IdleSegments;
 import io.floe.storage.files.JournalAllocator;
 import io.floe.storage.files.MaintenanceThread;
-import io.floe.storage.files.OpenFileCache;
+import io.floe.storage.files.NewSegmentTable;
+import io.floe.storage.files.OpenFileBudget;
 import io.floe.storage.files.ReserveWatch;
+import io.floe.storage.files.SegmentCreator;
+import io.floe.storage.files.SegmentPreparer;
 import io.floe.storage.format.ChecksummedFile;
 import io.floe.storage.format.SegmentDescriptor;
 import io.floe.storage.format.SegmentFooter;
 import io.floe.storage.format.StoreLayout;
+import io.floe.storage.format.StoreMeta;
 import io.floe.storage.io.FileNames;
 import io.floe.storage.read.ChunkPool;
 import io.floe.storage.read.SegmentReader;
@@ -41,6 +47,7 @@ import io.floe.storage.recovery.FenceTable;
 import io.floe.storage.recovery.Fencing;
 import io.floe.storage.recovery.MarkTable;
 import io.floe.storage.scrub.Scrubber;
+import io.floe.storage.write.AppendPipeline;
 import io.floe.storage.write.Disk;
 import io.floe.storage.write.HeldSegments;
 import io.floe.storage.write.RecoveredTail;
@@ -63,14 +70,16 @@ import org.slf4j.LoggerFactory;
 
 /// The store of one data directory. It wires the components together and hands each call to one.
 ///
-/// The [StoreThread] submits all I/O and commits appends. The [MaintenanceThread] does what may
-/// block. Writers copy into the tail cache, and readers read, on their own threads.
+/// The [StoreThread] submits all I/O and commits appends. Two [MaintenanceThread]s do what may
+/// block: the *files thread* what appends and write-back wait for, and the *maintenance thread* the
+/// fences, seals and deletions, which wait for them. Writers copy into the tail cache, and readers
+/// read, on their own threads.
 ///
 /// Thread-safety: any thread.
 final class FileSegmentStore implements SegmentStore {
   private static final Logger LOG = LoggerFactory.getLogger(FileSegmentStore.class);
 
-  /// Seals in one task. Fences and new files wait for the task that is running.
+  /// Seals in one task. Fences wait for the task that is running.
   private static final int GROUP_MAX = 16;
 
   private final StoreDirectory directory;
@@ -83,7 +92,10 @@ final class FileSegmentStore implements SegmentStore {
   private final MarkTable marks;
   private final FenceTable fences;
   private final MaintenanceThread maintenance;
-  private final FileAllocator allocator;
+  private final MaintenanceThread filesThread;
+  private final AppendPipeline appends;
+  private final NewSegmentTable newSegments;
+  private final SegmentPreparer preparer;
   private final SpaceReserve reserve;
   private final SegmentTail.Context tailContext;
   private final SegmentReader reader;
@@ -97,6 +109,9 @@ final class FileSegmentStore implements SegmentStore {
   private List<RecoveredSegment> recovered;
   private volatile boolean isClosed;
 
+  /// Whether `store.meta` allows the write-ahead format. The files thread, once it runs.
+  private boolean isWriteAheadRecorded;
+
   /// Assembles the store from its recovered state and starts it.
   FileSegmentStore(
       StoreDirectory directory,
@@ -107,7 +122,7 @@ final class FileSegmentStore implements SegmentStore {
     this.directory = directory;
     layout = directory.layout;
     thread = directory.thread;
-    incarnation = state.incarnation();
+    incarnation = state.meta().incarnation();
     bootMarker = state.bootMarker();
     chunks = state.chunks();
     held = state.held();
@@ -117,37 +132,55 @@ final class FileSegmentStore implements SegmentStore {
 
     Disk disk = directory.disk;
     maintenance = new MaintenanceThread(thread);
+    filesThread = new MaintenanceThread(thread);
+    OpenFileBudget budget = new OpenFileBudget(settings.openFilesMax());
     FilePool pool = new FilePool(layout, settings, tuning.poolIdleNanos(), disk);
-    OpenFileCache openFiles =
-        new OpenFileCache(layout, settings, tuning.idleNanos(), thread, disk, held.tails());
-    JournalAllocator journal =
-        new JournalAllocator(disk, state.journal(), held.unsealed(), settings.openFilesMax());
-    allocator =
-        new FileAllocator(
-            layout, tuning, thread, maintenance, disk, journal, bootMarker, openFiles, pool);
-    allocator.makeDirectory(layout.pool());
+    disk.makeDirectory(layout.pool());
     pool.deleteLeftovers();
+    newSegments = new NewSegmentTable(layout, disk);
+    SegmentCreator creator = new SegmentCreator(layout, disk, pool, newSegments);
+    DataFileOpener opener = new DataFileOpener(layout, disk, filesThread, creator, budget);
     reserve = new SpaceReserve(disk.io(), layout.directory(), layout.reserve());
-    reserve.poll();
-
+    ReserveWatch reserveWatch =
+        new ReserveWatch(reserve, settings, state.journal(), pool, thread, held.tails());
+    reserveWatch.poll();
+    appends =
+        new AppendPipeline(
+            thread, settings, tuning, state.journal(), held, state.backlog(), reserve, opener);
+    JournalAllocator journal =
+        new JournalAllocator(
+            layout, settings, disk, state.journal(), appends, filesThread, held.unsealed());
+    IdleSegments idle =
+        new IdleSegments(layout, settings, tuning.idleNanos(), appends, disk, held.tails());
+    preparer =
+        new SegmentPreparer(
+            thread,
+            appends,
+            filesThread,
+            new SegmentPreparer.Parts(
+                journal, bootMarker, creator, newSegments, idle, pool, budget),
+            tuning,
+            maintenance::served);
     tailContext =
-        new SegmentTail.Context(thread, allocator::prepare, reserve, settings.indexIntervalBytes());
+        new SegmentTail.Context(appends, preparer::prepare, reserve, settings.indexIntervalBytes());
     reader =
         new SegmentReader(
             layout,
             held::stored,
             held::knownDigest,
-            openFiles.budget().readMax(),
+            budget.readMax(),
             settings.indexIntervalBytes());
-    fencing = new Fencing(held, fences, marks, thread, layout, chunks, pool);
+    fencing = new Fencing(held, fences, marks, thread, appends, layout, chunks, pool);
+    TailCloser closer = new TailCloser(appends, newSegments);
     deleter =
-        new SegmentDeleter(layout, disk, thread, maintenance, allocator, pool, held, marks, fences);
+        new SegmentDeleter(
+            layout, disk, maintenance, closer, pool, held, marks, fences, newSegments);
     SegmentSealer sealer =
         new SegmentSealer(
             layout,
             disk,
             thread,
-            allocator,
+            closer,
             deleter,
             reader,
             held,
@@ -158,31 +191,25 @@ final class FileSegmentStore implements SegmentStore {
         new ReplicaInstaller(
             directory,
             maintenance,
-            allocator,
+            creator,
+            closer,
             deleter,
             held,
             marks,
             fences,
             this::pruneWhenIdle,
             chunks);
-    int groupMax = Math.min(GROUP_MAX, openFiles.budget().createdMax());
-    seals = new GroupedTasks<>(maintenance, groupMax, sealer::seal);
+    seals = new GroupedTasks<>(maintenance, Math.min(GROUP_MAX, budget.createdMax()), sealer::seal);
     scrubber = new Scrubber(layout, disk, maintenance, held, marks);
-
-    thread.adopt(
-        state.journal(),
-        held.unsealed(),
-        tuning.writeLaterNanos(),
-        reserve,
-        this::onFailure,
-        this::onCleanEnd);
-    maintenance.start(
-        List.of(
-            allocator,
-            openFiles,
-            pool,
-            new ReserveWatch(reserve, pool, thread, held.tails()),
-            new Checkpointer(layout, tuning, thread, disk, held.unsealed())));
+    thread.adopt(appends, reserve, this::onFailure, this::onCleanEnd);
+    isWriteAheadRecorded = state.meta().isWriteAhead();
+    useFormat(isWriteAheadRecorded ? JournalFormat.WRITE_AHEAD : tuning.format());
+    Checkpointer checkpointer =
+        new Checkpointer(layout, tuning, thread, state.backlog(), disk, held.unsealed());
+    filesThread.start(
+        "floe-store-files",
+        List.of(opener, preparer, idle, newSegments, journal, reserveWatch, checkpointer));
+    maintenance.start("floe-store-maintenance", List.of(pool));
     LOG.atInfo()
         .addKeyValue("path", layout.directory())
         .addKeyValue("io", disk.io().name())
@@ -200,6 +227,7 @@ final class FileSegmentStore implements SegmentStore {
   }
 
   private void onCleanEnd() {
+    reserve.free();
     try {
       bootMarker.end();
     } catch (IOException e) {
@@ -241,8 +269,22 @@ final class FileSegmentStore implements SegmentStore {
   }
 
   @Override
-  public void journalSmallAppends() {
-    thread.journalSmallAppends();
+  public CompletionStage<Void> raiseJournalFormat(JournalFormat format) {
+    return format.compareTo(appends.format()) <= 0
+        ? CompletableFuture.completedFuture(null)
+        : filesThread.submit(() -> useFormat(format));
+  }
+
+  /// `store.meta` comes first, so that an earlier release refuses the whole store.
+  private void useFormat(JournalFormat format) throws StoreException {
+    if (format == JournalFormat.WRITE_AHEAD && !isWriteAheadRecorded) {
+      // This much needs no write, which a full disk may refuse.
+      useFormat(JournalFormat.SMALL_APPENDS);
+      directory.disk.replace(layout.meta(), new StoreMeta(incarnation, true).encode());
+      directory.disk.syncDirectory(layout.directory());
+      isWriteAheadRecorded = true;
+    }
+    Disk.awaitValue(appends.raiseFormat(format));
   }
 
   @Override
@@ -370,8 +412,8 @@ final class FileSegmentStore implements SegmentStore {
     return state == null ? null : state.clone();
   }
 
-  /// Recovery would recreate the segment, empty, from a saved fence. That fence is dropped after
-  /// the queued tasks, so that the empty replicas of a failover share one write.
+  /// The tables are pruned after the queued tasks, so that the empty replicas of a failover share
+  /// one write.
   @Override
   public CompletionStage<Void> delete(SegmentId segment) {
     return maintenance
@@ -380,12 +422,12 @@ final class FileSegmentStore implements SegmentStore {
               thread.throwIfFailed();
               installer.segmentDeleted(segment);
               deleter.delete(segment);
-              return fences.isSaved(segment);
+              return deleter.isInTables(segment);
             })
         .thenCompose(
-            isFenceSaved ->
-                isFenceSaved
-                    ? maintenance.followUp(fences::prune)
+            isInTables ->
+                isInTables
+                    ? maintenance.followUp(deleter::pruneTables)
                     : CompletableFuture.completedFuture(null));
   }
 
@@ -422,10 +464,12 @@ final class FileSegmentStore implements SegmentStore {
   private CompletionStage<byte[]> readProducerStateAtBase(SegmentId segment) {
     try {
       Path descriptor = layout.open(segment);
+      byte[] bytes = newSegments.descriptor(segment);
+      if (bytes == null) {
+        bytes = FileNames.openWithRetry(() -> Files.readAllBytes(descriptor));
+      }
       return CompletableFuture.completedFuture(
-          SegmentDescriptor.decode(
-                  FileNames.openWithRetry(() -> Files.readAllBytes(descriptor)), descriptor)
-              .producerState());
+          SegmentDescriptor.decode(bytes, descriptor).producerState());
     } catch (StoreException | IOException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -460,7 +504,7 @@ final class FileSegmentStore implements SegmentStore {
   }
 
   private static long sizeOf(StoredSegment segment) {
-    // The file of an unsealed segment is larger than its data, because it is preallocated.
+    // The file of an unsealed segment may lack bytes, or be a larger one that was reused.
     long durable = segment.view().endPosition();
     if (!segment.isSealed()) {
       return durable;
@@ -481,12 +525,16 @@ final class FileSegmentStore implements SegmentStore {
   @Override
   public @Nullable String shortage() {
     String ofReserve = reserve.shortage();
-    return ofReserve != null ? ofReserve : allocator.shortage();
+    StoreException ofWriteBack = appends.shortage();
+    if (ofReserve != null) {
+      return ofReserve;
+    }
+    return ofWriteBack != null ? ofWriteBack.getMessage() : preparer.shortage();
   }
 
   @Override
   public StoreStatistics statistics() {
-    return thread.statistics();
+    return appends.statistics();
   }
 
   @Override
@@ -508,6 +556,9 @@ final class FileSegmentStore implements SegmentStore {
     maintenance.stop().join();
     // After the maintenance thread, for which a scrub may be waiting.
     scrubber.close();
+    // A failure is logged, and leaves the rest to the next recovery.
+    appends.drain().exceptionally(_ -> null).join();
+    filesThread.stop().join();
     directory.stopIo();
     reader.close();
     directory.unlock();

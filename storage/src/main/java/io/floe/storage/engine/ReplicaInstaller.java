@@ -3,8 +3,8 @@ package io.floe.storage.engine;
 import io.floe.model.SegmentId;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.StoreException;
-import io.floe.storage.files.FileAllocator;
 import io.floe.storage.files.MaintenanceThread;
+import io.floe.storage.files.SegmentCreator;
 import io.floe.storage.format.SegmentFooter;
 import io.floe.storage.format.StoreLayout;
 import io.floe.storage.io.StorageFile;
@@ -40,7 +40,8 @@ final class ReplicaInstaller {
   private final Disk disk;
   private final StoreThread thread;
   private final MaintenanceThread maintenance;
-  private final FileAllocator allocator;
+  private final SegmentCreator creator;
+  private final TailCloser closer;
   private final SegmentDeleter deleter;
   private final HeldSegments held;
   private final MarkTable marks;
@@ -55,7 +56,8 @@ final class ReplicaInstaller {
   ReplicaInstaller(
       StoreDirectory directory,
       MaintenanceThread maintenance,
-      FileAllocator allocator,
+      SegmentCreator creator,
+      TailCloser closer,
       SegmentDeleter deleter,
       HeldSegments held,
       MarkTable marks,
@@ -66,7 +68,8 @@ final class ReplicaInstaller {
     this.disk = directory.disk;
     this.thread = directory.thread;
     this.maintenance = maintenance;
-    this.allocator = allocator;
+    this.creator = creator;
+    this.closer = closer;
     this.deleter = deleter;
     this.held = held;
     this.marks = marks;
@@ -86,7 +89,7 @@ final class ReplicaInstaller {
     return maintenance.compute(
         () -> {
           thread.throwIfFailed();
-          allocator.makeDirectory(layout.segmentDirectory(spec.id()));
+          creator.makeDirectory(layout.segmentDirectory(spec.id()));
           Path path = layout.copy(spec.id());
           disk.delete(path);
           return disk.openBlocks(path, StorageIo.Mode.CREATE);
@@ -169,7 +172,7 @@ final class ReplicaInstaller {
     SegmentId id = footer.spec().id();
     SegmentTail tail = held.tail(id);
     if (tail != null) {
-      allocator.close(tail);
+      closer.discard(tail);
     }
     disk.rename(layout.copy(id), layout.log(id));
     disk.syncDirectory(directory);
@@ -177,7 +180,7 @@ final class ReplicaInstaller {
     // Not synced: if a power loss brings `.copied` back, recovery repeats this rename.
     disk.rename(layout.copied(id), layout.footer(id));
     Disk.truncate(layout.log(id), footer.sizeBytes());
-    Disk.awaitValue(thread.release(id.value()));
+    Disk.awaitValue(closer.release(id));
     StoredSegment fresh = new StoredSegment(id, layout.log(id), new TailCache(pool));
     fresh.becomeSealed();
     StoredSegment old = held.replace(fresh);

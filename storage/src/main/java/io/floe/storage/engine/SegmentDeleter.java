@@ -2,9 +2,9 @@ package io.floe.storage.engine;
 
 import io.floe.model.SegmentId;
 import io.floe.storage.StoreException;
-import io.floe.storage.files.FileAllocator;
 import io.floe.storage.files.FilePool;
 import io.floe.storage.files.MaintenanceThread;
+import io.floe.storage.files.NewSegmentTable;
 import io.floe.storage.format.StoreLayout;
 import io.floe.storage.read.StoredSegment;
 import io.floe.storage.recovery.FenceTable;
@@ -13,7 +13,6 @@ import io.floe.storage.write.Disk;
 import io.floe.storage.write.HeldSegments;
 import io.floe.storage.write.RecoveredTail;
 import io.floe.storage.write.SegmentTail;
-import io.floe.storage.write.StoreThread;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,13 +25,13 @@ import java.util.Set;
 final class SegmentDeleter {
   private final StoreLayout layout;
   private final Disk disk;
-  private final StoreThread thread;
   private final MaintenanceThread maintenance;
-  private final FileAllocator allocator;
+  private final TailCloser closer;
   private final FilePool pool;
   private final HeldSegments held;
   private final MarkTable marks;
   private final FenceTable fences;
+  private final NewSegmentTable newSegments;
 
   /// Deletions that began and failed. Recovery may undo them, so they must not be reported as done.
   private final Set<SegmentId> halfDeleted = new HashSet<>();
@@ -43,25 +42,25 @@ final class SegmentDeleter {
   SegmentDeleter(
       StoreLayout layout,
       Disk disk,
-      StoreThread thread,
       MaintenanceThread maintenance,
-      FileAllocator allocator,
+      TailCloser closer,
       FilePool pool,
       HeldSegments held,
       MarkTable marks,
-      FenceTable fences) {
+      FenceTable fences,
+      NewSegmentTable newSegments) {
     this.layout = layout;
     this.disk = disk;
-    this.thread = thread;
     this.maintenance = maintenance;
-    this.allocator = allocator;
+    this.closer = closer;
     this.pool = pool;
     this.held = held;
     this.marks = marks;
     this.fences = fences;
+    this.newSegments = newSegments;
   }
 
-  /// Deletes a segment's files. The caller must prune its saved fence.
+  /// Deletes a segment's files. The caller must [#pruneTables] if it [#isInTables].
   void delete(SegmentId id) throws StoreException, IOException {
     StoredSegment segment = held.stored(id);
     if (segment == null) {
@@ -78,7 +77,7 @@ final class SegmentDeleter {
     try {
       SegmentTail tail = held.tail(id);
       if (tail != null) {
-        allocator.close(tail);
+        tail.abandon();
       }
       removeFiles(segment);
     } finally {
@@ -94,10 +93,19 @@ final class SegmentDeleter {
   /// Removes a segment that is marked as leaving and whose tail, if any, is closed.
   void remove(StoredSegment segment) throws StoreException, IOException {
     removeFiles(segment);
-    if (fences.isSaved(segment.id)) {
-      // Recovery would recreate the segment, empty, from a saved fence.
-      fences.prune();
+    if (isInTables(segment.id)) {
+      pruneTables();
     }
+  }
+
+  /// Whether recovery would recreate a deleted segment, empty, from a saved fence or descriptor.
+  boolean isInTables(SegmentId id) {
+    return fences.isSaved(id) || newSegments.isSaved(id);
+  }
+
+  void pruneTables() throws StoreException {
+    fences.prune();
+    newSegments.prune();
   }
 
   private void removeFiles(StoredSegment segment) throws StoreException, IOException {
@@ -111,7 +119,14 @@ final class SegmentDeleter {
             || segment.isSealed();
     held.remove(id);
     halfDeleted.add(id);
-    deleteFiles(segment, isRecorded);
+    if (isRecorded) {
+      // First, or recovery would find a journal record without its bytes and report damage.
+      Disk.awaitValue(closer.release(id));
+    }
+    if (tail != null) {
+      closer.discard(tail);
+    }
+    deleteFiles(segment);
     halfDeleted.remove(id);
     marks.clearIfSpace(id);
     fences.remove(id);
@@ -119,13 +134,8 @@ final class SegmentDeleter {
 
   /// Renames the footer or descriptor to `.deleted`, which stays until the data file is gone.
   /// Without it recovery would take the data file for a segment that lost its footer.
-  private void deleteFiles(StoredSegment stored, boolean isRecorded)
-      throws StoreException, IOException {
+  private void deleteFiles(StoredSegment stored) throws StoreException, IOException {
     SegmentId id = stored.id;
-    if (isRecorded) {
-      // First, or recovery would find a journal record without a file and report damage.
-      Disk.awaitValue(thread.release(id.value()));
-    }
     Path name = Files.exists(layout.footer(id)) ? layout.footer(id) : layout.open(id);
     if (Files.exists(name)) {
       disk.rename(name, layout.deleted(id));

@@ -3,7 +3,6 @@ package io.floe.storage.engine;
 import io.floe.model.SegmentId;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.StoreException;
-import io.floe.storage.files.FileAllocator;
 import io.floe.storage.files.GroupedTasks.Member;
 import io.floe.storage.format.SegmentFooter;
 import io.floe.storage.format.SparseIndex;
@@ -21,22 +20,26 @@ import io.floe.storage.write.StoreThread;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Seals segments: writes the footer, then drops the descriptor, the journal's records, the fence
-/// and the mark of doubt. The segments of a group take each step together, and share its syncs.
+/// Seals segments: flushes the data, writes the footer, then drops the descriptor, the journal's
+/// records, the fence and the mark of doubt. The segments of a group take each step together, and
+/// share its syncs.
 ///
 /// Thread-safety: the maintenance thread.
 final class SegmentSealer {
   private final StoreLayout layout;
   private final Disk disk;
   private final StoreThread thread;
-  private final FileAllocator allocator;
+  private final TailCloser closer;
   private final SegmentDeleter deleter;
   private final SegmentReader reader;
   private final HeldSegments held;
@@ -60,7 +63,7 @@ final class SegmentSealer {
       StoreLayout layout,
       Disk disk,
       StoreThread thread,
-      FileAllocator allocator,
+      TailCloser closer,
       SegmentDeleter deleter,
       SegmentReader reader,
       HeldSegments held,
@@ -70,7 +73,7 @@ final class SegmentSealer {
     this.layout = layout;
     this.disk = disk;
     this.thread = thread;
-    this.allocator = allocator;
+    this.closer = closer;
     this.deleter = deleter;
     this.reader = reader;
     this.held = held;
@@ -94,11 +97,16 @@ final class SegmentSealer {
   /// Returns the segments whose footers are synced and have their names.
   private List<Sealing> writeFooters(List<Member<Request>> group) {
     List<Sealing> sealing = new ArrayList<>();
+    Map<SegmentId, CompletableFuture<Void>> flushes = new HashMap<>();
+    for (Member<Request> member : group) {
+      member.attempt(() -> flushes.put(member.request().segment(), close(member.request())));
+    }
     FileReplacements files = new FileReplacements(disk);
     for (Member<Request> member : group) {
       member.attempt(
           () -> {
-            SegmentFooter footer = close(member.request());
+            closer.finish(Objects.requireNonNull(flushes.get(member.request().segment())));
+            SegmentFooter footer = footer(member.request());
             if (footer != null) {
               Path path = layout.footer(footer.spec().id());
               sealing.add(new Sealing(member, footer, files.add(path, footer.encode())));
@@ -110,8 +118,21 @@ final class SegmentSealer {
     return sealing;
   }
 
-  /// Ends a segment's appends. Returns its footer, or null if it needs none.
-  private @Nullable SegmentFooter close(Request request) throws StoreException, IOException {
+  /// Ends a segment's appends, and begins to write what its file lacks.
+  private CompletableFuture<Void> close(Request request) throws StoreException {
+    SegmentId id = request.segment();
+    held.beginLeaving(id);
+    SegmentTail tail = held.tail(id);
+    if (tail == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    // Checked before closing, because a short segment still needs recovery writes.
+    requireReadable(id, request.endOffset(), tail.endOffset());
+    return closer.begin(tail);
+  }
+
+  /// The footer of a segment whose file is complete, or null if it needs none.
+  private @Nullable SegmentFooter footer(Request request) throws StoreException, IOException {
     SegmentId id = request.segment();
     long endOffset = request.endOffset();
     StoredSegment segment = held.stored(id);
@@ -123,14 +144,8 @@ final class SegmentSealer {
       requireSealedAt(id, endOffset);
       return null;
     }
-    held.beginLeaving(id);
     SegmentTail tail = held.tail(id);
     RecoveredTail known = held.recovered(id);
-    if (tail != null) {
-      // Checked before closing, because a short segment still needs recovery writes.
-      requireReadable(id, endOffset, tail.endOffset());
-      allocator.close(tail);
-    }
     requireReadable(id, endOffset, segment.view().endOffset());
     SegmentSpec spec;
     if (tail != null) {
@@ -174,7 +189,7 @@ final class SegmentSealer {
 
   private void release(List<Sealing> sealed) throws StoreException {
     List<CompletableFuture<Void>> releases =
-        sealed.stream().map(each -> thread.release(each.id().value())).toList();
+        sealed.stream().map(each -> closer.release(each.id())).toList();
     for (CompletableFuture<Void> release : releases) {
       Disk.awaitValue(release);
     }

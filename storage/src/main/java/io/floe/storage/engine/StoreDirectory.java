@@ -25,11 +25,10 @@ final class StoreDirectory {
   final Disk disk;
   private final FileChannel lock;
 
-  private StoreDirectory(
-      StoreLayout layout, FileChannel lock, StorageIo io, long inflightBytesMax) {
+  private StoreDirectory(StoreLayout layout, FileChannel lock, StorageIo io) {
     this.layout = layout;
     this.lock = lock;
-    this.thread = new StoreThread(io, inflightBytesMax);
+    this.thread = new StoreThread(io);
     this.disk = new Disk(io, thread);
     Thread.ofPlatform().name("floe-store").daemon().start(thread);
   }
@@ -47,7 +46,7 @@ final class StoreDirectory {
             StoreException.Category.LOCKED,
             "store " + layout.directory() + " is open in another process; stop that one first");
       }
-      return new StoreDirectory(layout, lock, ioFactory.open(), settings.inflightBytesMax());
+      return new StoreDirectory(layout, lock, ioFactory.open());
     } catch (StoreException | IOException | RuntimeException e) {
       lock.close();
       throw e;

@@ -3,6 +3,7 @@ package io.floe.storage.engine;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.storage.Fence;
+import io.floe.storage.JournalFormat;
 import io.floe.storage.RecoveredSegment;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
@@ -24,6 +25,7 @@ import io.floe.storage.recovery.FenceTable;
 import io.floe.storage.recovery.JournalRecovery;
 import io.floe.storage.recovery.MarkTable;
 import io.floe.storage.recovery.StoreRecovery;
+import io.floe.storage.write.Backlog;
 import io.floe.storage.write.Disk;
 import io.floe.storage.write.HeldSegments;
 import io.floe.storage.write.RecoveredTail;
@@ -49,9 +51,10 @@ final class StoreOpener {
 
   /// The state that a running store takes over from recovery.
   record Recovered(
-      StoreIncarnation incarnation,
+      StoreMeta meta,
       TailJournal journal,
       BootMarker bootMarker,
+      Backlog backlog,
       ChunkPool chunks,
       HeldSegments held,
       MarkTable marks,
@@ -60,16 +63,18 @@ final class StoreOpener {
 
   private final StoreLayout layout;
   private final Disk disk;
+  private final Backlog backlog;
   private final ChunkPool pool;
   private final HeldSegments held = new HeldSegments();
   private final MarkTable marks;
   private final FenceTable fences;
   private final List<RecoveredSegment> recovered = new ArrayList<>();
 
-  private StoreOpener(StoreLayout layout, Disk disk, long tailCacheBytes) {
+  private StoreOpener(StoreLayout layout, Disk disk, StoreSettings settings) {
     this.layout = layout;
     this.disk = disk;
-    this.pool = new ChunkPool(tailCacheBytes);
+    this.backlog = new Backlog(settings.inflightBytesMax(), settings.writeBackBytes());
+    this.pool = new ChunkPool(settings.tailCacheBytes(), backlog::journaledBytes);
     this.marks = new MarkTable(layout, disk);
     this.fences = new FenceTable(layout, disk);
   }
@@ -82,8 +87,7 @@ final class StoreOpener {
       StoreDirectory directory = StoreDirectory.open(settings, ioFactory);
       try {
         Recovered state =
-            new StoreOpener(directory.layout, directory.disk, settings.tailCacheBytes())
-                .recover(settings, tuning);
+            new StoreOpener(directory.layout, directory.disk, settings).recover(settings, tuning);
         return new FileSegmentStore(directory, settings, tuning, state);
       } catch (StoreException | IOException | RuntimeException e) {
         if (directory.thread.failure() != null) {
@@ -114,10 +118,9 @@ final class StoreOpener {
     if (!Files.exists(layout.meta())) {
       create(tuning);
     }
-    StoreIncarnation incarnation =
-        StoreMeta.decode(ChecksummedFile.readWithRetries(layout.meta()), layout.meta())
-            .incarnation();
-    JournalRecovery journal = new JournalRecovery(layout, disk, incarnation.value());
+    StoreMeta meta =
+        StoreMeta.decode(ChecksummedFile.readWithRetries(layout.meta()), layout.meta());
+    JournalRecovery journal = new JournalRecovery(layout, disk, meta.incarnation().value());
     StoreMarks oldMarks =
         Files.exists(layout.marks()) ? readMarks() : new StoreMarks(new TreeMap<>());
     // A killed process may have left the names of the fence files unsynced.
@@ -127,10 +130,7 @@ final class StoreOpener {
     Collection<StoreFences.Entry> oldFences = fences.load();
     BootMarker bootMarker = new BootMarker(layout, disk, disk.io());
     StoreRecovery recovery = new StoreRecovery(layout, disk, pool, journal.records(), oldMarks);
-    recovery.run(
-        bootMarker.wasMachineDown(),
-        StoreCheckpoint.load(layout.checkpoint()),
-        settings.indexIntervalBytes());
+    recovery.run(bootMarker.wasMachineDown(), StoreCheckpoint.load(layout.checkpoint()), settings);
     journal.eraseTornBlocks();
     deleteScratchFiles();
     held.addSealed(recovery.sealed());
@@ -138,9 +138,10 @@ final class StoreOpener {
     recovery.recovered().forEach(this::adopt);
     adoptFences(oldFences);
     return new Recovered(
-        incarnation,
+        meta,
         journal.nextGeneration(tuning.journalBytes()),
         bootMarker,
+        backlog,
         pool,
         held,
         marks,
@@ -178,7 +179,8 @@ final class StoreOpener {
     fences.save();
     disk.syncDirectory(layout.directory());
     StoreIncarnation drawn = new StoreIncarnation(new SecureRandom().nextLong());
-    disk.replace(layout.meta(), new StoreMeta(drawn).encode());
+    disk.replace(
+        layout.meta(), new StoreMeta(drawn, tuning.format() == JournalFormat.WRITE_AHEAD).encode());
     disk.syncDirectory(layout.directory());
     LOG.atInfo()
         .addKeyValue("path", layout.directory())

@@ -20,7 +20,7 @@ import java.util.List;
 /// puts them in doubt. A volume that refuses this rename must be mounted again, which changes its
 /// id.
 ///
-/// Thread-safety: [#wasMachineDown()] and [#distrust()] during recovery, [#begin()] the maintenance
+/// Thread-safety: [#wasMachineDown()] and [#distrust()] during recovery, [#begin()] the files
 /// thread, [#fail()] and [#end()] the store thread.
 public final class BootMarker {
   private final StoreLayout layout;

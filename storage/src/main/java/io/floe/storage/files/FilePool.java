@@ -6,21 +6,17 @@ import io.floe.storage.StoreSettings;
 import io.floe.storage.format.StoreLayout;
 import io.floe.storage.read.StoredSegment;
 import io.floe.storage.write.Disk;
-import io.floe.storage.write.SegmentTail;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The data files of deleted segments, kept for hot segments to overwrite. Their blocks are already
-/// written, so reusing them saves writing zeros. It takes no file that a socket may refer to
-/// ([StoredSegment#isRecyclable]).
+/// written, so their syncs need no file system transaction. It takes no file that a socket may
+/// refer to ([StoredSegment#isRecyclable]).
 ///
-/// Thread-safety: the maintenance thread.
+/// Thread-safety: any thread; the methods block.
 public final class FilePool implements MaintenanceThread.Duty {
   private record Pooled(Path path, long sinceNanos) {}
 
@@ -31,9 +27,6 @@ public final class FilePool implements MaintenanceThread.Duty {
 
   /// Oldest first.
   private final ArrayDeque<Pooled> pool = new ArrayDeque<>();
-
-  /// Files that a segment has taken and that still have their pool name.
-  private final Map<SegmentTail, Path> lent = new HashMap<>();
 
   private long nextPoolNumber;
 
@@ -54,35 +47,20 @@ public final class FilePool implements MaintenanceThread.Duty {
     }
   }
 
-  /// Takes the oldest file for a segment, or returns null.
-  @Nullable Path lend(SegmentTail tail) {
-    Pooled oldest = pool.pollFirst();
+  /// Gives the oldest file a segment's name. Returns false if the pool is empty. The caller syncs
+  /// both directories.
+  synchronized boolean moveOldestTo(Path log) throws StoreException {
+    Pooled oldest = pool.peekFirst();
     if (oldest == null) {
-      return null;
+      return false;
     }
-    lent.put(tail, oldest.path);
-    return oldest.path;
-  }
-
-  @Nullable Path lentTo(SegmentTail tail) {
-    return lent.get(tail);
-  }
-
-  /// The lent file now has its segment's name.
-  void renamed(SegmentTail tail) {
-    lent.remove(tail);
-  }
-
-  /// Takes back the file of a segment that closed before the file was renamed.
-  void giveBack(SegmentTail tail) {
-    Path unused = lent.remove(tail);
-    if (unused != null) {
-      pool.addLast(new Pooled(unused, System.nanoTime()));
-    }
+    disk.rename(oldest.path, log);
+    pool.removeFirst();
+    return true;
   }
 
   /// Deletes the oldest file to free space. Returns false if the pool is empty.
-  public boolean freeOldest() throws StoreException {
+  public synchronized boolean freeOldest() throws StoreException {
     Pooled oldest = pool.pollFirst();
     if (oldest == null) {
       return false;
@@ -93,7 +71,7 @@ public final class FilePool implements MaintenanceThread.Duty {
 
   /// Deletes a file that no segment has taken in time, so that deleted records become free space.
   @Override
-  public void poll() throws StoreException {
+  public synchronized void poll() throws StoreException {
     Pooled oldest = pool.peekFirst();
     if (oldest != null && System.nanoTime() - oldest.sinceNanos > idleNanos) {
       freeOldest();
@@ -102,7 +80,7 @@ public final class FilePool implements MaintenanceThread.Duty {
 
   /// Moves the data file of a deleted segment into the pool. Returns false if the pool is full or
   /// the file does not suit.
-  public boolean offer(StoredSegment segment) throws StoreException, IOException {
+  public synchronized boolean offer(StoredSegment segment) throws StoreException, IOException {
     return pool.size() < settings.poolFilesMax()
         && segment.isRecyclable()
         && Files.size(segment.path) >= settings.hotFileBytes() / 2

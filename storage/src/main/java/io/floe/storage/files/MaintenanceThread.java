@@ -10,9 +10,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The thread of a store that may block on the file system. It runs submitted tasks in order, and
-/// its [Duty]s after each task and at least once a second. An append that finds space ready never
-/// waits for it. During a failover the tasks wait, and the duties go on: see [TaskHold].
+/// A thread of a store that may block on the file system. It runs submitted tasks in order, and its
+/// [Duty]s after each task and at least once a second. An append that finds space ready never waits
+/// for it. During a failover the tasks wait, and the duties go on: see [TaskHold].
 ///
 /// Errors: a submitted task fails its own future. A failure of anything else fails the store.
 ///
@@ -97,8 +97,8 @@ public final class MaintenanceThread {
   }
 
   /// Starts the thread. The duties run in the given order.
-  public void start(List<Duty> duties) {
-    Thread.ofPlatform().name("floe-store-maintenance").daemon().start(() -> run(duties));
+  public void start(String name, List<Duty> duties) {
+    Thread.ofPlatform().name(name).daemon().start(() -> run(duties));
   }
 
   /// Makes the duties run soon.
@@ -173,7 +173,7 @@ public final class MaintenanceThread {
     idleTask = task;
   }
 
-  /// Reports that so many segments were just fenced or created together. This thread only.
+  /// Reports that so many segments were just fenced or created together.
   public void served(int segments) {
     hold.served(segments, System.nanoTime());
   }

@@ -6,7 +6,7 @@ package io.floe.storage.files;
 /// for the footers and deletions that it also queues, so those are held until the bursts have
 /// ended. After the longest hold, no burst counts until the queue has been empty.
 ///
-/// Units: nanoseconds of a monotonic clock. Thread-safety: none.
+/// Units: nanoseconds of a monotonic clock. Thread-safety: any thread.
 final class TaskHold {
   /// The fewest segments in one step that count as a burst.
   static final int BURST_SEGMENTS = 32;
@@ -23,7 +23,7 @@ final class TaskHold {
   private long untilNanos;
 
   /// So many segments were just fenced or created together.
-  void served(int segments, long nowNanos) {
+  synchronized void served(int segments, long nowNanos) {
     if (segments < BURST_SEGMENTS) {
       return;
     }
@@ -35,12 +35,12 @@ final class TaskHold {
   }
 
   /// How much longer tasks must wait; 0 if they may run.
-  long leftNanos(long nowNanos) {
+  synchronized long leftNanos(long nowNanos) {
     return isBehind ? Math.max(0, untilNanos - nowNanos) : 0;
   }
 
   /// No task is waiting.
-  void queueEmpty(long nowNanos) {
+  synchronized void queueEmpty(long nowNanos) {
     isBehind = leftNanos(nowNanos) > 0;
   }
 }

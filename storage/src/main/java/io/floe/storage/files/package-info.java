@@ -1,4 +1,4 @@
-/// The maintenance thread, which allocates, caches and recycles segment files.
+/// The threads that may block, and their work on files: creating, opening and recycling them.
 @NullMarked
 package io.floe.storage.files;
 

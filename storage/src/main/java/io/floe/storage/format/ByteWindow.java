@@ -2,12 +2,10 @@ package io.floe.storage.format;
 
 import io.floe.storage.StoreException;
 import io.floe.storage.io.AlignedMemory;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 
 /// A part of a file in memory, moved forward by whoever reads it in order.
@@ -24,34 +22,11 @@ public final class ByteWindow {
   }
 
   /// Bytes that are known better than the file knows them: an image from the tail journal.
-  public record Overlay(long position, @SuppressWarnings("ArrayRecordComponent") byte[] bytes) {
-    /// The images of a segment's records. Those that continue each other become one.
-    public static List<Overlay> of(List<TailRecord> records) {
-      List<Overlay> overlays = new ArrayList<>();
-      ByteArrayOutputStream run = new ByteArrayOutputStream();
-      long end = 0;
-      for (TailRecord record : records) {
-        if (!record.isAppended() || record.fromPosition() != end) {
-          addRun(overlays, run, end);
-        }
-        run.writeBytes(record.image());
-        end = record.position();
-      }
-      addRun(overlays, run, end);
-      return overlays;
-    }
-
-    private static void addRun(List<Overlay> overlays, ByteArrayOutputStream run, long end) {
-      if (run.size() > 0) {
-        overlays.add(new Overlay(end - run.size(), run.toByteArray()));
-        run.reset();
-      }
-    }
-  }
+  public record Overlay(long position, @SuppressWarnings("ArrayRecordComponent") byte[] bytes) {}
 
   private final Source source;
   private final List<Overlay> overlays;
-  private final List<Overlay> restored = new ArrayList<>();
+  private boolean isOverlaid;
   private MemorySegment memory;
   private ByteBuffer bytes;
   private long start;
@@ -96,15 +71,13 @@ public final class ByteWindow {
     if (to > start + length || !bytes.slice(at, part.remaining()).equals(part)) {
       bytes.put(at, part, part.position(), part.remaining());
       length = Math.max(length, at(to));
-      if (!restored.contains(overlay)) {
-        restored.add(overlay);
-      }
+      isOverlaid = true;
     }
   }
 
-  /// Overlays that differed from the file.
-  public List<Overlay> restored() {
-    return restored;
+  /// Whether an overlay differed from the file.
+  public boolean isOverlaid() {
+    return isOverlaid;
   }
 
   public ByteBuffer bytes() {

@@ -35,13 +35,14 @@ public final class ChecksummedFile {
 
   /// What a file holds. The numbers are on disk.
   public enum Kind {
-    META(1, "store", 1),
+    META(1, "store", 2),
     DESCRIPTOR(2, "segment descriptor", 1),
     FOOTER(3, "segment footer", 1),
     MARKS(4, "marks file", 1),
     FENCES(5, "fence file", 1),
     BOOT(6, "boot marker", 1),
-    CHECKPOINT(7, "store checkpoint", 1);
+    CHECKPOINT(7, "store checkpoint", 1),
+    NEW_SEGMENTS(8, "table of new segments", 1);
 
     final short number;
     private final String format;
@@ -57,8 +58,12 @@ public final class ChecksummedFile {
   private ChecksummedFile() {}
 
   public static byte[] encode(Kind kind, byte[] payload) {
+    return encode(kind, kind.version, payload);
+  }
+
+  static byte[] encode(Kind kind, int version, byte[] payload) {
     ByteBuffer file = ByteBuffer.allocate(HEADER_BYTES + payload.length);
-    file.putInt(MAGIC).putShort(kind.version).putShort(kind.number).putInt(0);
+    file.putInt(MAGIC).putShort((short) version).putShort(kind.number).putInt(0);
     file.putInt(payload.length).put(payload);
     file.putInt(8, crc(file));
     return file.array();
@@ -111,8 +116,8 @@ public final class ChecksummedFile {
     if (file.getInt(8) != crc(file)) {
       throw damaged(name, "fails its checksum");
     }
-    int version = Short.toUnsignedInt(file.getShort(4));
-    if (version != kind.version) {
+    int version = version(bytes);
+    if (version < 1 || version > kind.version) {
       throw StoreException.unsupported(
           name, new FormatVersion(kind.format, kind.version).unsupported(version));
     }
@@ -120,6 +125,10 @@ public final class ChecksummedFile {
       throw damaged(name, "is of kind " + file.getShort(6) + ", not " + kind);
     }
     return file.slice(HEADER_BYTES, length);
+  }
+
+  static int version(byte[] file) {
+    return Short.toUnsignedInt(ByteBuffer.wrap(file).getShort(4));
   }
 
   private static StoreException damaged(Object name, String what) {

@@ -160,13 +160,29 @@ public final class SegmentScan {
         // The file ends before the limit: each further byte would be one more futile read.
         return false;
       }
-      if (check(at, offset + 1, offsetMax) == Finding.VALID) {
+      int zeros = zerosFromMagic(at);
+      if (zeros > 0) {
+        // A replay into a file that was cut leaves a hole, which may be as large as the segment.
+        at += zeros - 1;
+      } else if (check(at, offset + 1, offsetMax) == Finding.VALID) {
         long found = BatchHeader.baseOffset(window.bytes(), window.at(at));
         jump(at, found, digest);
         return true;
       }
     }
     return false;
+  }
+
+  /// At how many positions from this one on no batch begins, because its magic byte would be zero.
+  private int zerosFromMagic(long at) {
+    ByteBuffer bytes = window.bytes();
+    int magic = window.at(at) + BatchHeader.MAGIC;
+    int zeros = 0;
+    while (BatchHeader.MAGIC + zeros + Long.BYTES <= BatchHeader.SIZE_BYTES
+        && bytes.getLong(magic + zeros) == 0) {
+      zeros += Long.BYTES;
+    }
+    return zeros;
   }
 
   private Finding check(long at, long offsetMin, long offsetMax)

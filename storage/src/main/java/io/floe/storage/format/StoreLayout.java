@@ -14,8 +14,9 @@ import java.util.OptionalLong;
 /// boot                     the start of the machine in which bytes were written to be synced later
 /// unsynced                 the same after a write or a sync failed: those bytes may be gone
 /// fences-0, fences-1       which segments are fenced, twice
+/// new-segments             descriptors of segments that have no files yet
 /// checkpoint               how far unsealed segments need not be read by the next opening
-/// reserve.tmp              disk space that is held back; unlinked as soon as it is allocated
+/// reserve.tmp              disk space that is held back for what only the journal has
 /// tail-0.journal, tail-1…  the tail journal
 /// segments/<2 hex>/<id>.log      batches, nothing else
 /// segments/<2 hex>/<id>.open     spec and producer table of a segment without a footer
@@ -59,6 +60,10 @@ public record StoreLayout(Path directory) {
 
   public Path unsynced() {
     return directory.resolve("unsynced");
+  }
+
+  public Path newSegments() {
+    return directory.resolve("new-segments");
   }
 
   public Path checkpoint() {

@@ -8,13 +8,11 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// The writing side of the tail journal: two pre-written files, used in turn.
+/// The writing side of the journal: two pre-written files, used in turn.
 ///
-/// Each group writes one *frame* of whole blocks under the same sync as its data; no block is
-/// written twice within a generation, so the journal has no last-block problem of its own. When a
-/// frame does not fit, the other file takes over with the next generation: its first frame carries
-/// the newest record of every unsealed segment with data, and the group's own. Until that frame is
-/// synced the old file is untouched.
+/// Each commit group writes one *frame* of whole blocks. No block is written twice within a
+/// *generation*, which is one use of a file. The first frame of a generation has the end of every
+/// unsealed segment. The caller switches to the other file only when no data file depends on it.
 ///
 /// ```
 ///   0       4        8             16           24      32      36      40       44       48
@@ -26,9 +24,10 @@ import java.util.zip.CRC32C;
 ///
 /// All numbers are big-endian; the CRC covers the block from `incarnation` to its end. A frame's
 /// payload is that of its blocks, one after the other: [TailRecord]s back to back, terminated by a
-/// zero kind or the end. `flags`: 1 = first frame of its generation; from bit 8 on, how many groups
-/// before this one were written and not synced when this one was: after the machine went down their
-/// frames may be missing though this one is there.
+/// zero kind or the end. `flags`: 1 = first frame of its generation; 2 = the frame ends before the
+/// last block of the file, so that a file that ends with it was truncated; from bit 8 on, how many
+/// groups before this one were written and not synced when this one was: after the machine went
+/// down their frames may be missing though this one is there.
 ///
 /// The last character of the magic is the format version. Later versions keep the block size, the
 /// first 24 bytes and the range of the CRC, and begin a new generation.
@@ -41,6 +40,7 @@ public final class TailJournal {
   public static final int MAGIC = 0x46544A31;
   static final FormatVersion VERSION = new FormatVersion("tail journal", 1);
   static final int FLAG_FIRST = 1;
+  static final int FLAG_NOT_AT_END = 2;
 
   /// A group takes longer than a microsecond, and a second is as long as none is synced.
   static final int UNSYNCED_SHIFT = 8;
@@ -56,6 +56,7 @@ public final class TailJournal {
   private long generation;
   private long group;
   private long position;
+  private long writtenBytes;
   private boolean isFirst;
   private int unsyncedGroups;
 
@@ -118,10 +119,18 @@ public final class TailJournal {
     return payload;
   }
 
-  /// Whether a frame of so many bytes of records goes into the active file. If not, the caller
-  /// calls [#switchFiles()] and begins the frame again with the carried records.
-  public boolean fits(long recordBytes) {
-    return isFirst || position + blocks(recordBytes) * BLOCK_BYTES <= capacityBytes;
+  /// How many bytes of records the next frame can have in the active file.
+  public long roomBytes() {
+    return Math.max(0, (capacityBytes - position) / BLOCK_BYTES - 1) * BLOCK_PAYLOAD_BYTES;
+  }
+
+  public long generation() {
+    return generation;
+  }
+
+  /// The size of all frames since the store was opened.
+  public long writtenBytes() {
+    return writtenBytes;
   }
 
   /// Whether the next frame opens a generation and must carry every unsealed segment.
@@ -141,7 +150,7 @@ public final class TailJournal {
     payload.flip();
     int count = Math.toIntExact(blocks(payload.remaining()));
     long frameSize = (long) count * BLOCK_BYTES;
-    if (position + frameSize > capacityBytes) {
+    if (position + frameSize >= capacityBytes) {
       throw new IllegalStateException(
           "tail journal of " + capacityBytes + " bytes cannot take a frame of " + frameSize);
     }
@@ -166,7 +175,8 @@ public final class TailJournal {
     frameBytes.putInt(at + 32, index);
     frameBytes.putInt(at + 36, count);
     frameBytes.putInt(at + 40, length);
-    frameBytes.putInt(at + 44, (isFirst ? FLAG_FIRST : 0) | unsyncedGroups << UNSYNCED_SHIFT);
+    frameBytes.putInt(
+        at + 44, (isFirst ? FLAG_FIRST : 0) | FLAG_NOT_AT_END | unsyncedGroups << UNSYNCED_SHIFT);
     frameBytes.put(at + BLOCK_HEADER_BYTES, payload, payload.position(), length);
     payload.position(payload.position() + length);
     frame.asSlice(at + BLOCK_HEADER_BYTES + length, BLOCK_PAYLOAD_BYTES - length).fill((byte) 0);
@@ -176,6 +186,7 @@ public final class TailJournal {
   /// Says that the frame is written.
   public void written(long frameSize) {
     position += frameSize;
+    writtenBytes += frameSize;
     isFirst = false;
     unsyncedGroups++;
   }

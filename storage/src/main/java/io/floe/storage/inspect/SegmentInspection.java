@@ -12,10 +12,8 @@ import io.floe.storage.format.SegmentDescriptor;
 import io.floe.storage.format.SegmentFooter;
 import io.floe.storage.format.SegmentScan;
 import io.floe.storage.format.StoreLayout;
-import io.floe.storage.format.StoreMeta;
 import io.floe.storage.format.TailJournalReader;
 import io.floe.storage.format.TailRecord;
-import io.floe.storage.io.UnreadableBlocks;
 import io.floe.storage.log.FramedLog;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -136,7 +134,7 @@ public final class SegmentInspection {
   }
 
   /// A store's tail journal.
-  private record Store(@Nullable TailJournalReader journal, @Nullable String problem) {}
+  private record Store(@Nullable JournalContents journal, @Nullable String problem) {}
 
   /// The data files of a directory and all below it, in the order of their names; also those that
   /// only a footer or a descriptor speaks of. A file is itself.
@@ -245,12 +243,7 @@ public final class SegmentInspection {
 
   private static Store read(StoreLayout layout) throws IOException {
     try {
-      StoreMeta meta = StoreMeta.decode(ChecksummedFile.read(layout.meta()), layout.meta());
-      ByteBuffer[] files = new ByteBuffer[2];
-      for (int i = 0; i < 2; i++) {
-        files[i] = UnreadableBlocks.readFile(layout.journal(i)).bytes();
-      }
-      return new Store(TailJournalReader.read(layout, meta.incarnation().value(), files), null);
+      return new Store(JournalContents.read(layout), null);
     } catch (StoreException | NoSuchFileException e) {
       return new Store(null, "the tail journal cannot be read: " + e.getMessage());
     }
@@ -277,7 +270,7 @@ public final class SegmentInspection {
       this.footer = footer();
       SegmentSpec described = footer != null ? footer.spec() : descriptor();
       Store store = storeOf(log);
-      TailJournalReader journal = store == null ? null : store.journal();
+      JournalContents journal = store == null ? null : store.journal();
       TailRecord newest = null;
       if (footer == null && store != null) {
         if (journal == null) {
@@ -290,21 +283,16 @@ public final class SegmentInspection {
       this.spec = described == null && newest != null ? newest.spec() : described;
     }
 
-    private @Nullable TailRecord newest(TailJournalReader journal) {
+    private @Nullable TailRecord newest(JournalContents contents) {
       long number = StoreLayout.number(name(log), StoreLayout.LOG).orElse(-1);
-      List<TailRecord> records = journal.records(number);
-      for (TailRecord record : records) {
-        if (record.image().length > 0) {
-          images.add(
-              new ByteWindow.Overlay(record.position() - record.image().length, record.image()));
-        }
-      }
+      TailJournalReader journal = contents.records();
+      images.addAll(contents.images().getOrDefault(number, List.of()));
       if (journal.isDamaged()) {
         problems.add("the tail journal is damaged: more may have been acknowledged");
       } else if (journal.isAmbiguous()) {
         notes.add("the tail journal's last group is torn: more may have been acknowledged");
       }
-      return records.isEmpty() ? null : records.getLast();
+      return journal.last(number);
     }
 
     private Path beside(String suffix) {
@@ -346,43 +334,51 @@ public final class SegmentInspection {
       long baseOffset = known == null ? 0 : known.baseOffset();
       long end = knownEnd();
       long size = knownSize();
-      if (!Files.exists(log)) {
-        if (size > 0) {
-          problems.add("the data file is missing");
-          damages.add(new Damage(0, size, baseOffset, end, "truncated"));
-        } else {
-          notes.add("no data was written yet");
+      if (Files.exists(log)) {
+        try (FileChannel channel = FileChannel.open(log, StandardOpenOption.READ)) {
+          return scan(
+              (position, target) -> SegmentInspection.read(channel, position, target),
+              channel.size());
         }
-        return report(baseOffset, baseOffset, 0);
       }
-      try (FileChannel channel = FileChannel.open(log, StandardOpenOption.READ)) {
-        long fileBytes = channel.size();
-        ByteWindow window =
-            new ByteWindow(
-                (position, target) -> SegmentInspection.read(channel, position, target),
-                SegmentScan.WINDOW_BYTES,
-                images);
-        if (known == null && window.has(0, BatchHeader.SIZE_BYTES)) {
-          baseOffset = BatchHeader.baseOffset(window.bytes(), 0);
-        }
-        if (size > fileBytes) {
-          problems.add("the file has " + fileBytes + " bytes and should have " + size);
-        }
-        long limit = size < 0 ? fileBytes : size;
-        SegmentScan scan =
-            known == null
-                ? SegmentScan.foreign(window, limit, INDEX_INTERVAL_BYTES)
-                : new SegmentScan(window, limit, known, INDEX_INTERVAL_BYTES);
-        scanAll(scan, window, end, limit, size < 0);
-        if (size >= 0) {
-          tailBytes = Math.max(0, fileBytes - size);
-          compare(scan);
-        }
-        if (!window.restored().isEmpty()) {
-          notes.add("the tail journal holds the last block, the next start writes it again");
-        }
-        return report(baseOffset, batches == 0 ? baseOffset : scan.offset(), scan.position());
+      if (!images.isEmpty() && images.getFirst().position() == 0) {
+        return scan((_, _) -> 0, 0);
       }
+      if (size > 0) {
+        problems.add("the data file is missing");
+        damages.add(new Damage(0, size, baseOffset, end, "truncated"));
+      } else {
+        notes.add("no data was written yet");
+      }
+      return report(baseOffset, baseOffset, 0);
+    }
+
+    private Report scan(ByteWindow.Source file, long fileBytes) throws IOException, StoreException {
+      SegmentSpec known = spec;
+      long baseOffset = known == null ? 0 : known.baseOffset();
+      long size = knownSize();
+      ByteWindow window = new ByteWindow(file, SegmentScan.WINDOW_BYTES, images);
+      if (known == null && window.has(0, BatchHeader.SIZE_BYTES)) {
+        baseOffset = BatchHeader.baseOffset(window.bytes(), 0);
+      }
+      long neededBytes = images.isEmpty() ? size : images.getFirst().position();
+      if (neededBytes > fileBytes) {
+        problems.add("the file has " + fileBytes + " bytes and should have " + size);
+      }
+      long limit = size < 0 ? fileBytes : size;
+      SegmentScan scan =
+          known == null
+              ? SegmentScan.foreign(window, limit, INDEX_INTERVAL_BYTES)
+              : new SegmentScan(window, limit, known, INDEX_INTERVAL_BYTES);
+      scanAll(scan, window, knownEnd(), limit, size < 0);
+      if (size >= 0) {
+        tailBytes = Math.max(0, fileBytes - size);
+        compare(scan);
+      }
+      if (window.isOverlaid()) {
+        notes.add("the tail journal holds the last bytes, and the next start writes them");
+      }
+      return report(baseOffset, batches == 0 ? baseOffset : scan.offset(), scan.position());
     }
 
     private Report report(long baseOffset, long scannedEnd, long scannedBytes) {
@@ -407,11 +403,11 @@ public final class SegmentInspection {
     }
 
     private long knownEnd() {
-      return footer != null ? footer.endOffset() : last != null ? last.end() : -1;
+      return footer != null ? footer.endOffset() : last != null ? last.end().offset() : -1;
     }
 
     private long knownSize() {
-      return footer != null ? footer.sizeBytes() : last != null ? last.position() : -1;
+      return footer != null ? footer.sizeBytes() : last != null ? last.end().position() : -1;
     }
 
     private void scanAll(
@@ -500,7 +496,7 @@ public final class SegmentInspection {
         problems.add(
             "batches end at offset " + scan.offset() + ", the " + source + " says " + knownEnd());
       }
-      long digest = footer != null ? footer.digest() : last != null ? last.digest() : 0;
+      long digest = footer != null ? footer.digest() : last != null ? last.end().digest() : 0;
       if (scan.digest() != digest) {
         problems.add(
             "chain digest differs from the " + source + "'s: not the batches that were written");

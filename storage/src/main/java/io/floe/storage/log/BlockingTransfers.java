@@ -61,7 +61,7 @@ public final class BlockingTransfers {
   private int await() {
     isEnded = false;
     while (!isEnded) {
-      transfers.reap(WAIT_NANOS, 1);
+      transfers.reap(WAIT_NANOS);
     }
     return result;
   }

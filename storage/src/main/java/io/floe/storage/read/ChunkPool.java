@@ -1,16 +1,17 @@
 package io.floe.storage.read;
 
-import io.floe.storage.io.AlignedMemory;
-import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The memory of a store's tail chunks: hands it out, takes it back, and evicts the oldest durable
-/// chunks when there is more than the budget.
+/// chunks when there is more than the budget. Bytes that only the journal has do not count, because
+/// they have a budget of their own.
 ///
-/// Memory comes from automatic arenas, which only the collector frees, and the collector does not
+/// Memory comes from direct buffers, which only the collector frees, and the collector does not
 /// count what lies outside of the heap: a node would grow with each topic that it deletes. So the
 /// pool keeps what comes back, up to a quarter more than the budget in all.
 ///
@@ -21,6 +22,7 @@ public final class ChunkPool {
   private static final int[] SIZES = {4 << 10, 16 << 10, 64 << 10, 256 << 10, 1 << 20};
 
   private final long budgetBytes;
+  private final LongSupplier journaledBytes;
   private final ArrayDeque<TailChunk>[] free = newQueues();
 
   /// Full and durable chunks that somebody holds, oldest first.
@@ -33,7 +35,8 @@ public final class ChunkPool {
   /// Memory that was ever asked for, also what the collector has by now.
   private long allocatedBytes;
 
-  public ChunkPool(long budgetBytes) {
+  public ChunkPool(long budgetBytes, LongSupplier journaledBytes) {
+    this.journaledBytes = journaledBytes;
     this.budgetBytes = budgetBytes;
   }
 
@@ -59,9 +62,9 @@ public final class ChunkPool {
       // A chunk that is not full cannot be evicted: large ones for thousands of segments that are
       // appended to would take gigabytes. They get at most half of the budget, or full chunks would
       // be evicted before followers and consumers have read them. Each takes a quarter of the rest.
-      long pinnedBytes = usedBytes - evictableBytes;
+      long pinnedBytes = countedBytes() - evictableBytes;
       while (sizeClass > 0
-          && SIZES[sizeClass - 1] >= neededBytes
+          && 4L * SIZES[sizeClass - 1] >= neededBytes
           && pinnedBytes + 4L * SIZES[sizeClass] > budgetBytes / 2) {
         sizeClass--;
       }
@@ -75,7 +78,7 @@ public final class ChunkPool {
       }
     }
     if (chunk == null) {
-      chunk = new TailChunk(this, AlignedMemory.allocate(Arena.ofAuto(), SIZES[sizeClass]), owner);
+      chunk = new TailChunk(this, ByteBuffer.allocateDirect(SIZES[sizeClass]), owner);
     }
     chunk.assign(owner, position);
     trim();
@@ -96,10 +99,14 @@ public final class ChunkPool {
     makeRoom();
   }
 
+  private long countedBytes() {
+    return usedBytes - journaledBytes.getAsLong();
+  }
+
   /// Drops free chunks, large ones first, until used and free ones together keep to their bound.
   private void makeRoom() {
     for (int i = SIZES.length - 1; i >= 0; i--) {
-      while (usedBytes + freeBytes > budgetBytes + budgetBytes / 4 && !free[i].isEmpty()) {
+      while (countedBytes() + freeBytes > budgetBytes + budgetBytes / 4 && !free[i].isEmpty()) {
         free[i].removeFirst();
         freeBytes -= SIZES[i];
       }
@@ -129,7 +136,7 @@ public final class ChunkPool {
   private record Eviction(TailCache owner, TailChunk chunk, long assignment) {}
 
   private synchronized @Nullable Eviction pollOverBudget() {
-    if (usedBytes <= budgetBytes || evictable.isEmpty()) {
+    if (countedBytes() <= budgetBytes || evictable.isEmpty()) {
       return null;
     }
     TailChunk chunk = evictable.removeFirst();

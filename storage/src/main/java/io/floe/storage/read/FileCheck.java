@@ -34,29 +34,11 @@ final class FileCheck implements AutoCloseable {
   ///
   /// @param limit position where a batch ends
   FileCheck(StoredSegment segment, long position, long offset, long limit) {
-    this(
-        segment,
-        position,
-        offset,
-        limit,
-        CopyBuffers.take((int) Math.min(WINDOW_BYTES, limit - position)));
-  }
-
-  /// Checks bytes that were read from a position, and reads nothing itself. It is not to be closed.
-  static FileCheck ofBytes(StoredSegment segment, long position, long offset, ByteBuffer bytes) {
-    FileCheck check = new FileCheck(segment, position, offset, position + bytes.capacity(), bytes);
-    check.windowStart = position;
-    check.windowLength = bytes.capacity();
-    return check;
-  }
-
-  private FileCheck(
-      StoredSegment segment, long position, long offset, long limit, ByteBuffer window) {
     this.segment = segment;
     this.position = position;
     this.offset = offset;
     this.limit = limit;
-    this.window = window;
+    this.window = CopyBuffers.take((int) Math.min(WINDOW_BYTES, limit - position));
   }
 
   /// Where the first batch lies that is not what was written, or the limit.

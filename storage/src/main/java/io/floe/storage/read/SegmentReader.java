@@ -368,8 +368,7 @@ public final class SegmentReader implements SegmentReads {
     if (segment.isChecked(from, to)) {
       return fileSlice(segment, from, to, nextOffset);
     }
-    LogSlice direct = DirectSlice.tryRead(segment, from, offset, to);
-    return direct != null ? direct : checkedSlice(segment, from, offset, to, written.endPosition());
+    return checkedSlice(segment, from, offset, to, written.endPosition());
   }
 
   private static LogSlice checkedSlice(

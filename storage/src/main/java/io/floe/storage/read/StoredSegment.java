@@ -8,7 +8,6 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 public final class StoredSegment {
   /// After that the disk is asked again: the error may have passed.
   private static final long UNREADABLE_NANOS = 30_000_000_000L;
-
-  /// After that a part of the file is compared with its checksums again.
-  private static final long CHECKED_NANOS = 600_000_000_000L;
 
   public final SegmentId id;
   public final Path path;
@@ -47,21 +43,14 @@ public final class StoredSegment {
   private boolean isDeleted;
   private @Nullable Runnable whenUnpinned;
 
-  /// What of the file was compared with its checksums; of several such places, the one that grew
-  /// last.
-  private long checkedFrom;
-
-  private long checkedTo;
-  private long checkedSinceNanos;
+  /// Null until the file is read.
+  private @Nullable CheckedRanges checked;
 
   /// Where the disk could not read, and when that was.
   private long unreadableFrom;
 
   private long unreadableTo;
   private long unreadableSinceNanos;
-
-  /// One bit for each piece of the file that a large read has covered.
-  private @Nullable BitSet readPieces;
 
   /// Whether no other process or instance can have sent from the file.
   private boolean isNewFile;
@@ -136,49 +125,30 @@ public final class StoredSegment {
   }
 
   /// Moves the readable end forward.
-  ///
-  /// @param isWritten false when the file does not have the new bytes yet
-  public synchronized void extend(long endOffset, long endPosition, boolean isWritten) {
+  public synchronized void extend(long endOffset, long endPosition) {
     this.endOffset = endOffset;
     this.endPosition = endPosition;
-    if (isWritten) {
-      written = new Written(endOffset, endPosition);
-    }
+  }
+
+  /// The file has the bytes up to a batch boundary, which may not be durable yet.
+  public synchronized void wrote(long endOffset, long endPosition) {
+    written = new Written(endOffset, endPosition);
   }
 
   public synchronized void damaged(List<OffsetRange> ranges) {
     damaged = List.copyOf(ranges);
   }
 
-  /// A part of the file was compared with its checksums. That holds for a while: else each reader
-  /// of a topic would pay for it again.
+  /// See [CheckedRanges].
   synchronized void checked(long from, long to) {
-    if (checkedTo > 0 && isCheckFresh() && from <= checkedTo && checkedFrom <= to) {
-      checkedFrom = Math.min(checkedFrom, from);
-      checkedTo = Math.max(checkedTo, to);
-    } else {
-      checkedFrom = from;
-      checkedTo = to;
-      checkedSinceNanos = System.nanoTime();
+    if (checked == null) {
+      checked = new CheckedRanges();
     }
-  }
-
-  /// Notes a read of the pieces [from, to) of the file, and returns whether none was noted before.
-  synchronized boolean isFirstRead(int from, int to) {
-    if (readPieces == null) {
-      readPieces = new BitSet();
-    }
-    boolean isFirst = readPieces.get(from, to).isEmpty();
-    readPieces.set(from, to);
-    return isFirst;
-  }
-
-  private boolean isCheckFresh() {
-    return System.nanoTime() - checkedSinceNanos < CHECKED_NANOS;
+    checked.add(from, to, System.nanoTime());
   }
 
   synchronized boolean isChecked(long from, long to) {
-    return checkedFrom <= from && to <= checkedTo && isCheckFresh();
+    return checked != null && checked.covers(from, to, System.nanoTime());
   }
 
   /// The disk could not read a part of the file. Whoever asks for it next hears that before any

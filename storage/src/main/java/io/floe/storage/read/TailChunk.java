@@ -1,11 +1,10 @@
 package io.floe.storage.read;
 
-import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Page-aligned memory that mirrors a range of a segment file: written to the disk from here and
-/// read from here while it is recent.
+/// Memory that mirrors a range of a segment file. It holds the bytes until the file has them, and
+/// serves readers while they are recent.
 ///
 /// Ownership: counted. The segment holds one count until the chunk is evicted, each pin one more;
 /// the last one gives the memory back to the pool.
@@ -13,9 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Thread-safety: the counts, any thread. Bytes below the segment's end never change, so whoever
 /// learned of an end reads below it without a lock; only the writer writes, at or above it.
 public final class TailChunk {
-  public final MemorySegment memory;
-
-  /// The same memory as a big-endian buffer, for absolute access only.
+  /// Big-endian, for absolute access only.
   public final ByteBuffer bytes;
 
   private final ChunkPool pool;
@@ -28,10 +25,9 @@ public final class TailChunk {
   /// Counts how often the memory was handed out.
   private volatile long assignment;
 
-  TailChunk(ChunkPool pool, MemorySegment memory, TailCache owner) {
+  TailChunk(ChunkPool pool, ByteBuffer bytes, TailCache owner) {
     this.pool = pool;
-    this.memory = memory;
-    this.bytes = memory.asByteBuffer();
+    this.bytes = bytes;
     this.owner = owner;
   }
 

@@ -6,6 +6,7 @@ import io.floe.storage.files.MaintenanceThread;
 import io.floe.storage.format.SparseIndex;
 import io.floe.storage.format.StoreCheckpoint;
 import io.floe.storage.format.StoreLayout;
+import io.floe.storage.write.Backlog;
 import io.floe.storage.write.Disk;
 import io.floe.storage.write.Journaled;
 import io.floe.storage.write.StoreThread;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /// Writes a [StoreCheckpoint] after every [StoreTuning#checkpointBytes()] and when the store
 /// closes.
 ///
-/// Thread-safety: the maintenance thread.
+/// Thread-safety: the files thread.
 public final class Checkpointer implements MaintenanceThread.Duty {
   private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
 
@@ -28,6 +29,7 @@ public final class Checkpointer implements MaintenanceThread.Duty {
   private final StoreLayout layout;
   private final StoreTuning tuning;
   private final StoreThread thread;
+  private final Backlog backlog;
   private final Disk disk;
   private final Collection<Journaled> unsealed;
   private long checkpointedBytes;
@@ -37,11 +39,13 @@ public final class Checkpointer implements MaintenanceThread.Duty {
       StoreLayout layout,
       StoreTuning tuning,
       StoreThread thread,
+      Backlog backlog,
       Disk disk,
       Collection<Journaled> unsealed) {
     this.layout = layout;
     this.tuning = tuning;
     this.thread = thread;
+    this.backlog = backlog;
     this.disk = disk;
     this.unsealed = unsealed;
   }
@@ -49,9 +53,9 @@ public final class Checkpointer implements MaintenanceThread.Duty {
   /// Writes on a separate thread: with many segments it would delay those that wait for files.
   @Override
   public void poll() {
-    if (thread.committedBytes() - checkpointedBytes >= tuning.checkpointBytes()
+    if (backlog.committedBytes() - checkpointedBytes >= tuning.checkpointBytes()
         && !writer.isAlive()) {
-      checkpointedBytes = thread.committedBytes();
+      checkpointedBytes = backlog.committedBytes();
       writer = Thread.ofPlatform().name("floe-store-checkpoint").daemon().start(this::save);
     }
   }

@@ -10,15 +10,16 @@ import io.floe.storage.ReplicaStatus;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.StoreException;
 import io.floe.storage.files.FilePool;
+import io.floe.storage.format.SegmentEnd;
 import io.floe.storage.format.StoreFences;
 import io.floe.storage.format.StoreLayout;
 import io.floe.storage.format.StoreMarks;
 import io.floe.storage.read.ChunkPool;
 import io.floe.storage.read.StoredSegment;
 import io.floe.storage.read.TailCache;
+import io.floe.storage.write.AppendPipeline;
 import io.floe.storage.write.HeldSegments;
 import io.floe.storage.write.RecoveredTail;
-import io.floe.storage.write.SegmentEnd;
 import io.floe.storage.write.SegmentTail;
 import io.floe.storage.write.StoreThread;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +51,7 @@ public final class Fencing {
   private final FenceTable fences;
   private final MarkTable marks;
   private final StoreThread thread;
+  private final AppendPipeline appends;
   private final StoreLayout layout;
   private final ChunkPool pool;
   private final FilePool files;
@@ -58,6 +61,7 @@ public final class Fencing {
       FenceTable fences,
       MarkTable marks,
       StoreThread thread,
+      AppendPipeline appends,
       StoreLayout layout,
       ChunkPool pool,
       FilePool files) {
@@ -65,6 +69,7 @@ public final class Fencing {
     this.fences = fences;
     this.marks = marks;
     this.thread = thread;
+    this.appends = appends;
     this.layout = layout;
     this.pool = pool;
     this.files = files;
@@ -109,11 +114,16 @@ public final class Fencing {
         }
       }
       newByAttempt.forEach(Fencing::log);
+      List<CompletableFuture<Void>> syncs = new ArrayList<>();
       for (int i = 0; i < requests.size(); i++) {
         SegmentTail tail = held.tail(requests.get(i).spec().id());
         if (refusals.get(i) == null && tail != null) {
-          tail.awaitSettled();
+          tail.awaitDurable();
+          syncs.add(tail.settle());
         }
+      }
+      for (CompletableFuture<Void> sync : syncs) {
+        appends.await(sync);
       }
       save();
       List<FenceAnswer> answers = new ArrayList<>();

@@ -1,6 +1,7 @@
 package io.floe.storage.recovery;
 
 import io.floe.storage.StoreException;
+import io.floe.storage.format.JournalFile;
 import io.floe.storage.format.StoreLayout;
 import io.floe.storage.format.TailJournal;
 import io.floe.storage.format.TailJournalReader;
@@ -29,7 +30,7 @@ public final class JournalRecovery {
   private final Disk disk;
   private final long incarnation;
   private final StorageFile[] files;
-  private final ByteBuffer[] contents;
+  private final JournalFile[] contents;
   private final TailJournalReader journal;
 
   /// Writes the empty journal of a new store. The caller syncs the directory.
@@ -56,8 +57,8 @@ public final class JournalRecovery {
     // power loss, or a segment could later end before the end that this store reported.
     disk.sync(files[0]);
     disk.sync(files[1]);
-    contents = new ByteBuffer[] {readWhole(files[0]), readWhole(files[1])};
-    journal = TailJournalReader.read(layout, incarnation, contents);
+    contents = new JournalFile[] {read(files[0]), read(files[1])};
+    journal = new TailJournalReader(contents[0], contents[1]);
   }
 
   public TailJournalReader records() {
@@ -68,17 +69,26 @@ public final class JournalRecovery {
     return disk.openBlocks(layout.journal(number), StorageIo.Mode.CREATE);
   }
 
-  private ByteBuffer readWhole(StorageFile file) throws StoreException, IOException {
-    long sizeBytes = AlignedMemory.roundDown(Files.size(file.path()), Disk.BLOCK_BYTES);
-    if (sizeBytes == 0) {
-      return ByteBuffer.allocate(0);
-    }
-    MemorySegment memory = AlignedMemory.allocate(Arena.ofAuto(), sizeBytes);
+  private JournalFile read(StorageFile file) throws StoreException, IOException {
+    long fileBytes = Files.size(file.path());
+    MemorySegment window =
+        AlignedMemory.allocate(Arena.ofAuto(), Math.clamp(fileBytes, 1, JournalFile.WINDOW_BYTES));
+    return new JournalFile(
+        file.path(),
+        incarnation,
+        fileBytes,
+        (position, sizeBytes) -> read(file, position, window.asSlice(0, sizeBytes)));
+  }
+
+  private ByteBuffer read(StorageFile file, long start, MemorySegment memory)
+      throws StoreException {
     BitSet unreadable =
-        UnreadableBlocks.readAround((position, into) -> disk.read(file, position, into), memory);
+        UnreadableBlocks.readAround(
+            (position, into) -> disk.read(file, start + position, into), memory);
     if (!unreadable.isEmpty()) {
       LOG.atWarn()
           .addKeyValue("path", file.path())
+          .addKeyValue("position", start)
           .addKeyValue("blocks", unreadable)
           .log("cannot read blocks of the tail journal; treating them as damaged");
     }
@@ -93,7 +103,13 @@ public final class JournalRecovery {
       return;
     }
     for (int i = 0; i < files.length; i++) {
-      List<Long> positions = journal.garbage(i);
+      List<Long> positions = contents[i].garbagePositions();
+      if (!positions.isEmpty()) {
+        LOG.atWarn()
+            .addKeyValue("path", files[i].path())
+            .addKeyValue("blocks", positions.size())
+            .log("erasing torn or damaged blocks of the tail journal");
+      }
       for (long position : positions) {
         disk.write(files[i], position, Disk.zeros(TailJournal.BLOCK_BYTES));
       }
@@ -120,23 +136,23 @@ public final class JournalRecovery {
     long capacity =
         Math.max(
             AlignedMemory.roundUp(sizeBytes, Disk.BLOCK_BYTES),
-            Math.max(contents[0].capacity(), contents[1].capacity()));
+            Math.max(contents[0].sizeBytes(), contents[1].sizeBytes()));
     try {
       for (int i = 0; i < 2; i++) {
-        if (contents[i].capacity() < capacity) {
-          disk.prewrite(files[i], contents[i].capacity(), capacity);
+        if (contents[i].sizeBytes() < capacity) {
+          disk.prewrite(files[i], contents[i].sizeBytes(), capacity);
           disk.sync(files[i]);
           disk.syncDirectory(layout.directory());
         }
       }
       return capacity;
     } catch (StoreException e) {
-      int both = Math.min(contents[0].capacity(), contents[1].capacity());
+      long both = Math.min(contents[0].sizeBytes(), contents[1].sizeBytes());
       if (e.category() != StoreException.Category.NO_SPACE || both == 0) {
         throw e;
       }
       for (int i = 0; i < 2; i++) {
-        Disk.truncate(files[i].path(), contents[i].capacity());
+        Disk.truncate(files[i].path(), contents[i].sizeBytes());
       }
       return both;
     }

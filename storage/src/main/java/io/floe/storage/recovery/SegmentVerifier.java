@@ -18,11 +18,9 @@ import io.floe.storage.format.TailRecord;
 import io.floe.storage.io.AlignedMemory;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
-import io.floe.storage.io.UnreadableBlocks;
 import io.floe.storage.write.Disk;
 import io.floe.storage.write.SegmentTail;
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,34 +28,21 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks each unsealed segment against its last record in the tail journal, and decides where it
-/// ends and which ranges are damaged or in doubt. It reads from the last checkpoint on, bypasses
-/// the page cache, and changes nothing.
+/// Checks each unsealed segment against its last record in the tail journal, after the replay, and
+/// decides where it ends and which ranges are damaged or in doubt. It reads from the last
+/// checkpoint on, bypasses the page cache, and changes nothing.
 ///
 /// Thread-safety: the thread that opens the store; it uses a pool of its own for many segments.
 final class SegmentVerifier {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentVerifier.class);
 
-  /// Segments that are verified in parallel. Each holds a window in memory, and a large one also
-  /// its read-ahead buffers.
-  private static final int THREADS = 8;
-
-  /// Up to this many segments, threads would cost more than they save.
-  private static final int SEQUENTIAL_MAX = 64;
-
   private static final OffsetRange NOTHING = new OffsetRange(0, 0);
 
   /// What the verification of one segment found.
-  ///
-  /// @param repairs blocks whose image in the journal is better than the file
   record Verdict(
       SegmentSpec spec,
       @SuppressWarnings("ArrayRecordComponent") byte[] producerState,
@@ -68,8 +53,7 @@ final class SegmentVerifier {
       List<OffsetRange> damaged,
       SparseIndex index,
       boolean isRecorded,
-      boolean isLost,
-      List<ByteWindow.Overlay> repairs) {}
+      boolean isLost) {}
 
   private final StoreLayout layout;
   private final Disk disk;
@@ -108,51 +92,14 @@ final class SegmentVerifier {
     this.indexIntervalBytes = indexIntervalBytes;
   }
 
-  /// Returns the verdicts in the order of the ids. A small segment mostly waits for the disk, so
-  /// many are verified in parallel.
+  /// Returns the verdicts in the order of the ids.
   List<Verdict> verifyAll(List<Long> ids) throws StoreException, IOException {
-    List<Verdict> verdicts = new ArrayList<>();
-    if (ids.size() <= SEQUENTIAL_MAX) {
-      for (long id : ids) {
-        addIfPresent(verdicts, verify(id));
-      }
-      return verdicts;
-    }
-    try (ExecutorService threads =
-        Executors.newFixedThreadPool(
-            THREADS, Thread.ofPlatform().name("floe-store-recovery-", 0).daemon().factory())) {
-      List<Future<@Nullable Verdict>> pending = new ArrayList<>();
-      ids.forEach(id -> pending.add(threads.submit(() -> verify(id))));
-      try {
-        for (Future<@Nullable Verdict> each : pending) {
-          addIfPresent(verdicts, each.get());
-        }
-      } catch (ExecutionException e) {
-        switch (e.getCause()) {
-          case StoreException cause -> throw cause;
-          case IOException cause -> throw cause;
-          case null, default -> throw new IllegalStateException(e.getCause());
-        }
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new StoreException(StoreException.Category.IO, "interrupted", e);
-      } finally {
-        threads.shutdownNow();
-      }
-    }
-    return verdicts;
-  }
-
-  private static void addIfPresent(List<Verdict> verdicts, @Nullable Verdict verdict) {
-    if (verdict != null) {
-      verdicts.add(verdict);
-    }
+    return EachSegment.run(ids, this::verify);
   }
 
   private @Nullable Verdict verify(long number) throws StoreException, IOException {
     SegmentId id = new SegmentId(number);
-    List<TailRecord> records = journal.records(number);
-    TailRecord last = records.isEmpty() ? null : records.getLast();
+    TailRecord last = journal.last(number);
     SegmentDescriptor descriptor = null;
     String lost = null;
     if (descriptors.contains(number)) {
@@ -196,20 +143,19 @@ final class SegmentVerifier {
       return new Verdict(
           last.spec(),
           descriptor == null ? new byte[0] : descriptor.producerState(),
-          last.end(),
-          last.position(),
-          last.digest(),
+          last.end().offset(),
+          last.end().position(),
+          last.end().digest(),
           NOTHING,
-          List.of(new OffsetRange(last.spec().baseOffset(), last.end())),
+          List.of(new OffsetRange(last.spec().baseOffset(), last.end().offset())),
           new SparseIndex(),
           true,
-          true,
-          List.of());
+          true);
     }
-    SparseIndex known = last == null ? null : known(records);
+    SparseIndex known = last == null ? null : known(last);
     if (known != null) {
       try (OpenLog log = new OpenLog(disk, readAheads, layout.log(id))) {
-        Verification verification = new Verification(descriptor, records, log, known);
+        Verification verification = new Verification(descriptor, last, log, known);
         if (verification.matchesCheckpoint()) {
           return verification.run();
         }
@@ -219,14 +165,13 @@ final class SegmentVerifier {
           .log("segment does not match the checkpoint; reading all of it");
     }
     try (OpenLog log = new OpenLog(disk, readAheads, layout.log(id))) {
-      return new Verification(descriptor, records, log, new SparseIndex()).run();
+      return new Verification(descriptor, last, log, new SparseIndex()).run();
     }
   }
 
   /// The checkpoint's index of the blocks before the last group, or null to read everything. A
   /// damaged journal may lack the segment's end, and a damaged segment needs every index entry.
-  private @Nullable SparseIndex known(List<TailRecord> records) {
-    TailRecord last = records.getLast();
+  private @Nullable SparseIndex known(TailRecord last) {
     SegmentId id = last.spec().id();
     SparseIndex index = checkpoint.index(id.value());
     StoreMarks.Marks marked = oldMarks.bySegment().get(id);
@@ -236,30 +181,49 @@ final class SegmentVerifier {
         || (marked != null && !marked.damaged().isEmpty())) {
       return null;
     }
-    // Bytes that only the journal has are restored only if they are read.
-    long firstJournaled =
-        records.stream()
-            .filter(TailRecord::isAppended)
-            .mapToLong(TailRecord::fromPosition)
-            .reduce(last.fromPosition(), Math::min);
-    SparseIndex before = index.below(AlignedMemory.roundDown(firstJournaled, Disk.BLOCK_BYTES));
+    SparseIndex before =
+        index.below(AlignedMemory.roundDown(last.from().position(), Disk.BLOCK_BYTES));
     return before.size() == 0 ? null : before;
   }
 
-  private static Verdict empty(SegmentDescriptor descriptor) {
+  /// Why records after a segment's last known one may have been acknowledged, or null.
+  private @Nullable String causeOfDoubt(SegmentSpec spec) {
+    if (wasMachineDown && spec.isSyncedLater()) {
+      return "the machine or its volume went down with unsynced records";
+    }
+    if (journal.isDamaged() || (journal.hasGap() && spec.isSyncedLater())) {
+      return "the tail journal is damaged";
+    }
+    return journal.isAmbiguous() ? "the last frame of the tail journal is torn or damaged" : null;
+  }
+
+  /// The unsynced records, and those of a journal record, are limited in number. Those of a bypass
+  /// are not, so the range counts from what the file has of them.
+  ///
+  /// @param known the last offset of which there is a trace
+  private static OffsetRange doubt(SegmentSpec spec, long end, long known, String cause) {
+    LOG.atWarn()
+        .addKeyValue("segment", spec.id())
+        .addKeyValue("offset", end)
+        .log("{}; the end of the segment is in doubt", cause);
+    return new OffsetRange(end, known + SegmentTail.UNSYNCED_RECORDS_MAX);
+  }
+
+  /// A segment without a data file or a record. Its only records may have been in a lost frame.
+  private Verdict empty(SegmentDescriptor descriptor) {
     SegmentSpec spec = descriptor.spec();
+    String cause = causeOfDoubt(spec);
     return new Verdict(
         spec,
         descriptor.producerState(),
         spec.baseOffset(),
         0,
         ChainDigest.start(spec.id().value()),
-        NOTHING,
+        cause == null ? NOTHING : doubt(spec, spec.baseOffset(), spec.baseOffset(), cause),
         List.of(),
         new SparseIndex(),
         false,
-        false,
-        List.of());
+        false);
   }
 
   /// A data file, open for reading past the page cache.
@@ -268,55 +232,27 @@ final class SegmentVerifier {
     private final Queue<ReadAhead> idle;
     private final StorageFile file;
     private @Nullable ReadAhead readAhead;
-    private boolean hasUnreadable;
+    private final RetriedReads reads;
 
     OpenLog(Disk disk, Queue<ReadAhead> idle, Path path) throws StoreException {
       this.disk = disk;
       this.idle = idle;
       this.file = disk.openBlocks(path, StorageIo.Mode.WRITE);
+      this.reads = new RetriedReads(disk, file);
     }
 
     /// A source for reading [from, to) in order.
     ByteWindow.Source source(long from, long to) {
-      ByteWindow.Source whole = whole(from, to);
-      return (position, target) -> {
-        try {
-          return whole.read(position, target);
-        } catch (StoreException e) {
-          if (e.category() != StoreException.Category.IO) {
-            throw e;
-          }
-          return readAgain(position, target, e);
-        }
-      };
-    }
-
-    /// Retries, so that a transient error does not mark good records as damaged. A bad sector
-    /// finally reads as zeros, which are no batch, so that it cannot keep the store closed. A disk
-    /// that reads nothing at all has already failed on the journal.
-    private long readAgain(long position, MemorySegment target, StoreException first)
-        throws StoreException {
-      LOG.atWarn().addKeyValue("cause", first.getMessage()).log("read failed; retrying");
-      for (int i = 1; i < UnreadableBlocks.READ_TRIES; i++) {
-        UnreadableBlocks.pause();
-        try {
-          return disk.read(file, position, target);
-        } catch (StoreException e) {
-          if (e.category() != StoreException.Category.IO) {
-            throw e;
-          }
-        }
-      }
-      hasUnreadable = true;
-      return disk.readAround(file, position, target);
+      RetriedReads.Attempt first = firstAttempt(from, to);
+      return (position, target) -> reads.read(position, target, first);
     }
 
     /// Whether anything of the file could not be read.
     boolean hasUnreadable() {
-      return hasUnreadable;
+      return reads.hasUnreadable();
     }
 
-    private ByteWindow.Source whole(long from, long to) {
+    private RetriedReads.Attempt firstAttempt(long from, long to) {
       if (to - from <= SegmentScan.WINDOW_BYTES) {
         return (position, target) -> disk.read(file, position, target);
       }
@@ -355,29 +291,30 @@ final class SegmentVerifier {
     private boolean isChainWhole = true;
 
     Verification(
-        SegmentDescriptor descriptor, List<TailRecord> records, OpenLog log, SparseIndex known)
+        SegmentDescriptor descriptor, @Nullable TailRecord last, OpenLog log, SparseIndex known)
         throws IOException {
       this.known = known;
       this.log = log;
       this.descriptor = descriptor;
       this.spec = descriptor.spec();
-      this.last = records.isEmpty() ? null : records.getLast();
+      this.last = last;
       this.fileBytes = Files.size(log.file.path());
       long from =
           known.size() == 0 ? 0 : AlignedMemory.roundDown(lastKnown().position(), Disk.BLOCK_BYTES);
       long to = Math.max(from, wantedEnd());
-      this.window =
-          new ByteWindow(
-              log.source(from, to), windowBytes(to - from), ByteWindow.Overlay.of(records));
+      this.window = new ByteWindow(log.source(from, to), windowBytes(to - from), List.of());
       this.scan =
-          new SegmentScan(window, last == null ? 0 : last.position(), spec, indexIntervalBytes);
+          new SegmentScan(
+              window, last == null ? 0 : last.end().position(), spec, indexIntervalBytes);
     }
 
     /// The position up to which the file is read.
     private long wantedEnd() {
       TailRecord record = last;
       boolean isOpenEnded = journal.isDamaged() || journal.isAmbiguous();
-      return record == null || isOpenEnded ? fileBytes : Math.min(fileBytes, record.position());
+      return record == null || isOpenEnded
+          ? fileBytes
+          : Math.min(fileBytes, record.end().position());
     }
 
     /// No larger than needed, because there may be thousands of small segments.
@@ -396,9 +333,9 @@ final class SegmentVerifier {
         scanEarlierGroups(last);
         scanLastGroup(last);
         boolean isCut = inDoubt.to() > inDoubt.from();
-        end = isCut ? inDoubt.from() : last.end();
-        position = isCut ? scan.position() : last.position();
-        digest = isCut ? scan.digest() : last.digest();
+        end = isCut ? inDoubt.from() : last.end().offset();
+        position = isCut ? scan.position() : last.end().position();
+        digest = isCut ? scan.digest() : last.end().digest();
       }
       if (journal.isDamaged() || journal.isAmbiguous()) {
         // What lies beyond the record may have been acknowledged by a group whose frame is lost.
@@ -414,12 +351,11 @@ final class SegmentVerifier {
           }
         }
       }
-      if (isUnsyncedLost()) {
-        doubtWhatFollows(end, "the machine or its volume went down with unsynced records");
-      } else if (journal.isDamaged() || (journal.hasGap() && spec.isSyncedLater())) {
-        doubtWhatFollows(end, "the tail journal is damaged");
-      } else if (journal.isAmbiguous()) {
-        doubtWhatFollows(end, "the last frame of the tail journal is torn or damaged");
+      String cause = causeOfDoubt(spec);
+      if (cause != null) {
+        long known =
+            Math.max(Math.max(end, inDoubt.to()), last == null ? end : last.end().offset());
+        inDoubt = doubt(spec, end, known, cause);
       }
       return new Verdict(
           spec,
@@ -431,8 +367,7 @@ final class SegmentVerifier {
           damaged,
           scan.index(),
           last != null || end > spec.baseOffset(),
-          false,
-          window.restored());
+          false);
     }
 
     private SparseIndex.Entry lastKnown() {
@@ -447,62 +382,48 @@ final class SegmentVerifier {
         return false;
       }
       scan.resume(known, lastKnown());
-      scan.limit(record.fromPosition());
+      scan.limit(record.from().position());
       while (!scan.isAtLimit() && scan.next() == SegmentScan.Finding.VALID) {
         // Counts what is there.
       }
-      return scan.position() == record.fromPosition()
-          && scan.offset() == record.fromEnd()
-          && scan.digest() == record.fromDigest();
+      return scan.position() == record.from().position()
+          && scan.offset() == record.from().offset()
+          && scan.digest() == record.from().digest();
     }
 
     private boolean isUnsyncedLost() {
       return wasMachineDown && spec.isSyncedLater();
     }
 
-    /// Records past the journal's last one may have been acknowledged. The unsynced ones are
-    /// limited in number. A synced group is not, so the range counts from what the file has of it.
-    private void doubtWhatFollows(long end, String cause) {
-      long known = Math.max(Math.max(end, inDoubt.to()), last == null ? end : last.end());
-      inDoubt = new OffsetRange(end, known + SegmentTail.UNSYNCED_RECORDS_MAX);
-      LOG.atWarn()
-          .addKeyValue("segment", spec.id())
-          .addKeyValue("offset", end)
-          .log("{}; the end of the segment is in doubt", cause);
-    }
-
     /// Scans everything before the last recorded group. An invalid batch there is damage.
     private void scanEarlierGroups(TailRecord record) throws IOException, StoreException {
-      scan.limit(record.fromPosition());
+      scan.limit(record.from().position());
       while (!scan.isAtLimit()) {
         SegmentScan.Finding finding = scan.next();
         if (finding != SegmentScan.Finding.VALID) {
-          addDamage(finding, record.fromEnd(), record.fromPosition(), record.fromDigest());
+          addDamage(
+              finding, record.from().offset(), record.from().position(), record.from().digest());
         }
       }
       boolean agrees =
-          scan.offset() == record.fromEnd()
-              && scan.position() == record.fromPosition()
-              && (!isChainWhole || scan.digest() == record.fromDigest());
+          scan.offset() == record.from().offset()
+              && scan.position() == record.from().position()
+              && (!isChainWhole || scan.digest() == record.from().digest());
       if (!agrees) {
         // Every batch is well formed, but they are not those that were written.
         LOG.atError()
             .addKeyValue("segment", spec.id())
             .log("digest mismatch; the file holds stale bytes");
         damaged.clear();
-        damaged.add(new OffsetRange(spec.baseOffset(), record.fromEnd()));
+        damaged.add(new OffsetRange(spec.baseOffset(), record.from().offset()));
       }
-      scan.jump(record.fromPosition(), record.fromEnd(), record.fromDigest());
+      scan.jump(record.from().position(), record.from().offset(), record.from().digest());
     }
 
-    /// Scans the last recorded group and the unsynced bytes before it. The group can be torn only
-    /// if it is the last of the whole journal, or if the machine crashed before its sync. A carried
-    /// record describes bytes that were already durable.
+    /// Scans the bytes that the last record does not call synced in the file.
     private void scanLastGroup(TailRecord record) throws IOException, StoreException {
-      boolean isLast = record.group() == journal.lastGroup() && !journal.isAmbiguous();
-      boolean mayBeInDoubt =
-          !record.isCarried() && (isLast || isUnsyncedLost() || wasInDoubt(record));
-      scan.limit(record.position());
+      boolean mayBeInDoubt = mayBeIncomplete(record);
+      scan.limit(record.end().position());
       while (!scan.isAtLimit()) {
         SegmentScan.Finding finding = scan.next();
         if (finding == SegmentScan.Finding.VALID) {
@@ -510,7 +431,7 @@ final class SegmentVerifier {
         }
         // Unreadable bytes may have been complete and acknowledged, so they are damage.
         if (mayBeInDoubt && !log.hasUnreadable()) {
-          inDoubt = new OffsetRange(scan.offset(), record.end());
+          inDoubt = new OffsetRange(scan.offset(), record.end().offset());
           LOG.atWarn()
               .addKeyValue("segment", spec.id())
               .addKeyValue("offset", scan.offset())
@@ -518,20 +439,34 @@ final class SegmentVerifier {
               .log("the last commit group is incomplete; its records are in doubt");
           return;
         }
-        addDamage(finding, record.end(), record.position(), record.digest());
+        addDamage(finding, record.end().offset(), record.end().position(), record.end().digest());
       }
-      boolean isWhole = scan.offset() == record.end() && scan.digest() == record.digest();
-      if (!isWhole && (damaged.isEmpty() || damaged.getLast().to() <= record.fromEnd())) {
+      boolean isWhole =
+          scan.offset() == record.end().offset() && scan.digest() == record.end().digest();
+      if (!isWhole && (damaged.isEmpty() || damaged.getLast().to() <= record.from().offset())) {
         LOG.atError()
             .addKeyValue("segment", spec.id())
             .log("digest mismatch in the last commit group; the file holds stale bytes");
         if (mayBeInDoubt) {
-          inDoubt = new OffsetRange(record.fromEnd(), record.end());
-          scan.jump(record.fromPosition(), record.fromEnd(), record.fromDigest());
+          inDoubt = new OffsetRange(record.from().offset(), record.end().offset());
+          scan.jump(record.from().position(), record.from().offset(), record.from().digest());
         } else {
-          damaged.add(new OffsetRange(record.fromEnd(), record.end()));
+          damaged.add(new OffsetRange(record.from().offset(), record.end().offset()));
         }
       }
+    }
+
+    /// Whether a crash, and not damage, can explain invalid bytes after the record's `from`.
+    private boolean mayBeIncomplete(TailRecord record) {
+      return switch (record.kind()) {
+        case SYNCED -> false;
+        case JOURNALED -> spec.isSyncedLater() && (wasMachineDown || wasInDoubt(record));
+        // Only the last group of the whole journal can be torn.
+        case WRITTEN, APPENDED ->
+            (record.group() == journal.lastGroup() && !journal.isAmbiguous())
+                || isUnsyncedLost()
+                || wasInDoubt(record);
+      };
     }
 
     /// Whether an earlier recovery found this group torn. The next frame then belongs to the run
@@ -546,9 +481,11 @@ final class SegmentVerifier {
       // A lost frame extends the doubt past the group that was torn.
       boolean mayExtend =
           spec.isSyncedLater()
-              || (record.group() == journal.lastGroup() && doubt.from() < record.end());
-      return doubt.from() >= record.fromEnd()
-          && (mayExtend ? doubt.to() >= record.end() : doubt.to() == record.end());
+              || (record.group() == journal.lastGroup() && doubt.from() < record.end().offset());
+      return doubt.from() >= record.from().offset()
+          && (mayExtend
+              ? doubt.to() >= record.end().offset()
+              : doubt.to() == record.end().offset());
     }
 
     private void addDamage(SegmentScan.Finding finding, long end, long position, long digest)

@@ -4,8 +4,10 @@ import io.floe.model.SegmentId;
 import io.floe.storage.OffsetRange;
 import io.floe.storage.RecoveredSegment;
 import io.floe.storage.StoreException;
-import io.floe.storage.format.ByteWindow;
+import io.floe.storage.StoreSettings;
+import io.floe.storage.files.MaintenanceThread;
 import io.floe.storage.format.ChecksummedFile;
+import io.floe.storage.format.SegmentDescriptor;
 import io.floe.storage.format.SegmentFooter;
 import io.floe.storage.format.StoreCheckpoint;
 import io.floe.storage.format.StoreLayout;
@@ -30,11 +32,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -45,13 +47,13 @@ import org.slf4j.LoggerFactory;
 /// Brings the segment files into a consistent, durable state at startup.
 ///
 /// 1. *List* the segment directories. A segment with a footer is sealed and is not opened.
-/// 2. *Verify* the unsealed segments ([SegmentVerifier]).
-/// 3. *Mark* damaged and in-doubt ranges durably, before changing anything that could hide them.
-/// 4. *Repair* the blocks whose image in the journal is better than the file.
+/// 2. *Replay* the journal into the files that lack its bytes ([JournalReplay]).
+/// 3. *Verify* the unsealed segments ([SegmentVerifier]).
+/// 4. *Mark* damaged and in-doubt ranges durably, before changing anything that could hide them.
 /// 5. *Sync* the files that count from now on, then their directories.
 ///
-/// The first two steps write nothing, so a file of an unsupported version stops recovery before it
-/// changes anything.
+/// A file of an unsupported version stops recovery before the replay, and so before it changes
+/// anything.
 ///
 /// Until the first frame of the journal's next generation is written, nothing here changes what a
 /// second run would find. A crash at any point therefore leads to the same result.
@@ -71,14 +73,14 @@ public final class StoreRecovery {
   private final TailJournalReader journal;
   private final StoreMarks oldMarks;
 
-  private final SortedSet<Long> logs = new TreeSet<>();
-  private final SortedSet<Long> descriptors = new TreeSet<>();
-  private final SortedSet<Long> footers = new TreeSet<>();
-  private final SortedSet<Long> deleted = new TreeSet<>();
-  private final SortedSet<Long> copies = new TreeSet<>();
-  private final SortedSet<Long> copied = new TreeSet<>();
-  private final SortedSet<Long> copiesToMove = new TreeSet<>();
-  private final SortedSet<Long> copiesToAbandon = new TreeSet<>();
+  private final NavigableSet<Long> logs = new TreeSet<>();
+  private final NavigableSet<Long> descriptors = new TreeSet<>();
+  private final NavigableSet<Long> footers = new TreeSet<>();
+  private final NavigableSet<Long> deleted = new TreeSet<>();
+  private final NavigableSet<Long> copies = new TreeSet<>();
+  private final NavigableSet<Long> copied = new TreeSet<>();
+  private final NavigableSet<Long> copiesToMove = new TreeSet<>();
+  private final NavigableSet<Long> copiesToAbandon = new TreeSet<>();
   private final List<Path> temporaries = new ArrayList<>();
   private final Set<Path> toSync = new HashSet<>();
 
@@ -114,13 +116,19 @@ public final class StoreRecovery {
   /// Runs all steps.
   ///
   /// @param wasMachineDown whether unsynced writes may have been lost
-  public void run(boolean wasMachineDown, StoreCheckpoint checkpoint, int indexIntervalBytes)
+  public void run(boolean wasMachineDown, StoreCheckpoint checkpoint, StoreSettings settings)
       throws StoreException, IOException {
     list();
     for (long id : List.copyOf(copied)) {
       planCopy(new SegmentId(id));
     }
+    NewSegmentRecovery newSegments = new NewSegmentRecovery(layout, disk, journal);
+    checkDescriptorVersions();
+    // Its space is for what the files lack.
+    disk.delete(layout.reserve());
+    withSpareSpace(() -> descriptors.addAll(newSegments.writeDescriptors(described())));
     keepOrphans();
+    replay(settings.writeBackBytes());
     for (long id : footers) {
       StoredSegment stored = stored(new SegmentId(id));
       stored.becomeSealed();
@@ -141,13 +149,14 @@ public final class StoreRecovery {
                 logs,
                 wasMachineDown,
                 checkpoint,
-                indexIntervalBytes)
+                settings.indexIntervalBytes())
             .verifyAll(List.copyOf(unsealed()));
     moveCopies();
     saveMarks(verdicts);
+    newSegments.deleteFile();
     finishCopies();
     for (int from = 0; from < verdicts.size(); from += SYNCS_IN_FLIGHT) {
-      repairAndSync(
+      sync(
           verdicts.subList(from, Math.min(verdicts.size(), from + SYNCS_IN_FLIGHT)),
           wasMachineDown);
     }
@@ -248,7 +257,7 @@ public final class StoreRecovery {
   /// A data file without descriptor, journal record or deletion marker has lost its footer. It is
   /// kept as a sealed segment, and the first read rebuilds the footer.
   private void keepOrphans() throws IOException {
-    SortedSet<Long> orphans = new TreeSet<>(logs);
+    NavigableSet<Long> orphans = new TreeSet<>(logs);
     orphans.removeAll(footers);
     orphans.removeAll(descriptors);
     orphans.removeAll(deleted);
@@ -277,14 +286,48 @@ public final class StoreRecovery {
 
   /// Segments that need a verdict: those with a descriptor, and those with a journal record whose
   /// files are gone.
-  private SortedSet<Long> unsealed() {
-    SortedSet<Long> ids = new TreeSet<>(descriptors);
+  private NavigableSet<Long> unsealed() {
+    NavigableSet<Long> ids = new TreeSet<>(descriptors);
     ids.addAll(journal.segments());
     ids.removeAll(footers);
     ids.removeAll(deleted);
     // Released without a footer: an interrupted deletion, which removeLeftovers finishes.
     ids.removeIf(journal::isReleased);
     return ids;
+  }
+
+  /// The verification deals with damaged ones.
+  private void checkDescriptorVersions() throws StoreException, IOException {
+    Set<Long> ids = unsealed();
+    ids.retainAll(descriptors);
+    var _ =
+        EachSegment.run(
+            List.copyOf(ids),
+            id -> {
+              Path path = layout.open(new SegmentId(id));
+              try {
+                SegmentDescriptor.decode(ChecksummedFile.read(path), path);
+              } catch (StoreException e) {
+                e.throwIfUnsupported();
+              }
+              return null;
+            });
+  }
+
+  private Set<Long> described() {
+    Set<Long> ids = new HashSet<>(descriptors);
+    ids.addAll(footers);
+    ids.addAll(deleted);
+    return ids;
+  }
+
+  /// A segment that lost its descriptor, or a file that the journal cannot replace, is left as it
+  /// is. It counts as damaged.
+  private void replay(long memoryBytes) throws StoreException, IOException {
+    Set<Long> ids = unsealed();
+    ids.removeIf(id -> !descriptors.contains(id) || !(logs.contains(id) || journal.hasAllOf(id)));
+    withSpareSpace(() -> new JournalReplay(layout, disk, memoryBytes).run(journal, ids));
+    ids.stream().filter(id -> Files.exists(layout.log(new SegmentId(id)))).forEach(logs::add);
   }
 
   /// Makes the marks durable, old and new.
@@ -297,16 +340,16 @@ public final class StoreRecovery {
       }
     }
     if (!marks.equals(oldMarks.bySegment())) {
-      writeMarks(new StoreMarks(marks).encode());
+      withSpareSpace(() -> disk.replace(layout.marks(), new StoreMarks(marks).encode()));
       disk.syncDirectory(layout.directory());
     }
   }
 
   /// On a full disk, deletes the checkpoint and pooled files to make space.
-  private void writeMarks(byte[] bytes) throws StoreException, IOException {
+  private void withSpareSpace(MaintenanceThread.Task step) throws StoreException, IOException {
     while (true) {
       try {
-        disk.replace(layout.marks(), bytes);
+        step.run();
         return;
       } catch (StoreException e) {
         if (e.category() != StoreException.Category.NO_SPACE || !freeSpare()) {
@@ -358,7 +401,7 @@ public final class StoreRecovery {
     return new StoreMarks.Marks(inDoubt, damaged);
   }
 
-  private void repairAndSync(List<Verdict> verdicts, boolean wasMachineDown)
+  private void sync(List<Verdict> verdicts, boolean wasMachineDown)
       throws StoreException, IOException {
     List<Disk.Pending> syncs = new ArrayList<>();
     try {
@@ -368,9 +411,6 @@ public final class StoreRecovery {
           continue;
         }
         StorageFile file = disk.openBlocks(layout.log(id), StorageIo.Mode.WRITE);
-        for (ByteWindow.Overlay image : verdict.repairs()) {
-          repair(file, image);
-        }
         if (wasMachineDown && verdict.spec().isSyncedLater() && verdict.damaged().isEmpty()) {
           eraseFrom(file, verdict.position());
         }
@@ -419,21 +459,6 @@ public final class StoreRecovery {
             verdict.position(),
             verdict.isRecorded(),
             verdict.isLost()));
-  }
-
-  private void repair(StorageFile file, ByteWindow.Overlay image) throws StoreException {
-    LOG.atDebug()
-        .addKeyValue("path", file.path())
-        .addKeyValue("position", image.position())
-        .log("bytes restored from the tail journal");
-    long from = AlignedMemory.roundDown(image.position(), Disk.BLOCK_BYTES);
-    long to = AlignedMemory.roundUp(image.position() + image.bytes().length, Disk.BLOCK_BYTES);
-    MemorySegment blocks = AlignedMemory.allocate(Arena.ofAuto(), to - from);
-    // The bytes after the image do not matter, so a read error is ignored. An image begins inside a
-    // block only after a lost frame, whose bytes are damage already.
-    disk.readAround(file, from, blocks);
-    blocks.asByteBuffer().put((int) (image.position() - from), image.bytes());
-    disk.write(file, from, blocks);
   }
 
   /// Batches that a crash cut off may still lie past the end. If their offsets were reused and a

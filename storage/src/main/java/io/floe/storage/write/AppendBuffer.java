@@ -5,12 +5,11 @@ import io.floe.model.batch.ChainDigest;
 import io.floe.storage.BatchRun;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.TailSlice;
+import io.floe.storage.format.SegmentEnd;
 import io.floe.storage.format.SparseIndex;
-import io.floe.storage.io.StorageFile;
 import io.floe.storage.read.MemorySlice;
 import io.floe.storage.read.TailCache;
 import io.floe.storage.read.TailChunk;
-import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalLong;
@@ -63,6 +62,11 @@ final class AppendBuffer {
 
   long digest() {
     return digest;
+  }
+
+  /// Needs the lock, or its three parts may not match.
+  SegmentEnd end() {
+    return new SegmentEnd(endOffset, position, digest);
   }
 
   SparseIndex index() {
@@ -207,29 +211,6 @@ final class AppendBuffer {
     return at < 0 ? OptionalLong.empty() : OptionalLong.of(ends.digest(at));
   }
 
-  /// The partly filled block that ends at `upTo`; empty if that block is full or not in memory.
-  MemorySegment lastBlock(long upTo) {
-    int sizeBytes = (int) (upTo % Disk.BLOCK_BYTES);
-    if (sizeBytes == 0) {
-      return MemorySegment.NULL;
-    }
-    long start = upTo - sizeBytes;
-    TailChunk chunk = cache.chunkAt(start);
-    return chunk == null
-        ? MemorySegment.NULL
-        : chunk.memory.asSlice(start - chunk.position(), sizeBytes);
-  }
-
-  /// Adds the bytes in [from, to) to a commit group, one write for each chunk.
-  void addWrites(GroupIo io, StorageFile file, long from, long to) {
-    long at = from;
-    while (at < to) {
-      MemorySegment piece = piece(at, to);
-      io.addSegmentWrite(file, at, piece);
-      at += piece.byteSize();
-    }
-  }
-
   /// Puts the bytes in [from, to) into a buffer.
   void copyTo(ByteBuffer target, long from, long to) {
     long at = from;
@@ -240,12 +221,6 @@ final class AppendBuffer {
       target.position(target.position() + sizeBytes);
       at += sizeBytes;
     }
-  }
-
-  /// As much of [from, to) as lies in one chunk.
-  MemorySegment piece(long from, long to) {
-    TailChunk chunk = unwrittenChunkAt(from);
-    return chunk.memory.asSlice(from - chunk.position(), Math.min(to, chunk.endPosition()) - from);
   }
 
   private TailChunk unwrittenChunkAt(long at) {

@@ -1,223 +1,266 @@
 package io.floe.storage.write;
 
 import io.floe.storage.SegmentSpec;
+import io.floe.storage.format.SegmentEnd;
 import io.floe.storage.format.TailRecord;
+import io.floe.storage.format.TailRecord.Kind;
 import io.floe.storage.io.AlignedMemory;
-import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/// How far a segment is durable, synced and written, and what the running commit group adds.
+/// Where the bytes of a segment are, and which journal records and file writes come next.
 ///
-/// *Durable* means synced or, for a segment that is synced later, written. The durable bytes past
-/// the written position exist only in memory and in the tail journal.
+/// Appended bytes become durable by one of two routes. Small appends go into a journal record, and
+/// a later *flush* writes them to the data file. Large ones *bypass* the journal: a flush writes
+/// them at once, and only then a record names the new end.
 ///
-/// Thread-safety: the store thread changes it under the lock of the owning [SegmentTail] and may
-/// read it without. Other threads need that lock, except for [#durableOffset()].
+/// A flush rewrites the file's last block, and a torn write can destroy the bytes that were there.
+/// So the first record of a segment in each generation of the journal has an image of that block.
+///
+/// Thread-safety: guarded by the lock of the owning [SegmentTail]. The store thread may read the
+/// ends without it, and any thread [#durable()].
 final class CommitState {
-  /// The most that a file lags behind. Writes of this size cost little more than their bytes.
-  private static final int UNWRITTEN_BYTES_MAX = 256 << 10;
+  private final SegmentSpec spec;
 
-  /// How a group makes its bytes durable.
-  private enum Route {
-    /// In the data file.
-    FILE,
-    /// In the journal's image of the last block, which has every byte that the file lacks.
-    LAST_BLOCK,
-    /// In a journal record that continues the previous ones.
-    JOURNAL
-  }
+  /// Reported to the listener: synced or, for a segment that is synced later, written.
+  private volatile SegmentEnd durable;
 
-  private volatile long durableOffset;
-  private long durablePosition;
-  private long durableDigest;
-  private SegmentEnd synced;
-  private long writtenPosition;
+  /// The last end whose journal record is synced.
+  private SegmentEnd journalSynced;
 
-  private boolean isInGroup;
-  private long groupOffset;
-  private long groupPosition;
-  private long groupDigest;
-  private Route route = Route.FILE;
+  private SegmentEnd written;
+  private SegmentEnd fileSynced;
 
-  /// The end of the blocks that [EarlyWrites] has submitted.
-  private long earlyPosition;
+  /// The bytes before this end have a route.
+  private SegmentEnd routed;
 
-  CommitState(SegmentEnd start) {
-    durableOffset = start.offset();
-    durablePosition = start.position();
-    durableDigest = start.digest();
-    synced = start;
-    writtenPosition = start.position();
-  }
+  /// Whether the bytes after [#routed] wait for a flush that bypasses the journal.
+  private boolean wantsBypass;
 
-  long durableOffset() {
-    return durableOffset;
-  }
+  /// The end of the running flush, if any.
+  private @Nullable SegmentEnd flushEnd;
 
-  long durablePosition() {
-    return durablePosition;
+  private boolean isBypassing;
+
+  /// The generation of the last record, not counting carried ones.
+  private long recordedGeneration = -1;
+
+  // The running commit group. It may put a base record, which has the last block at `groupStart`,
+  // and then a record of the bytes up to `groupEnd`.
+  private @Nullable SegmentEnd groupEnd;
+  private SegmentEnd groupStart;
+  private boolean hasBaseRecord;
+
+  CommitState(SegmentSpec spec, SegmentEnd start) {
+    this.spec = spec;
+    durable = start;
+    journalSynced = start;
+    written = start;
+    fileSynced = start;
+    groupStart = start;
+    routed = start;
   }
 
   SegmentEnd durable() {
-    return new SegmentEnd(durableOffset, durablePosition, durableDigest);
-  }
-
-  long syncedPosition() {
-    return synced.position();
+    return durable;
   }
 
   long writtenPosition() {
-    return writtenPosition;
+    return written.position();
+  }
+
+  /// The durable bytes before this position are synced in the data file.
+  long syncedPosition() {
+    return Math.min(fileSynced.position(), durable.position());
+  }
+
+  /// The durable bytes that only the journal has.
+  long journaledBytes() {
+    return Math.max(0, durable.position() - written.position());
+  }
+
+  /// Memory before this position is needed only by readers.
+  long evictablePosition() {
+    return Math.min(written.position(), durable.position());
+  }
+
+  /// Whether the data file depends on the journal: it lacks bytes, or is not synced.
+  boolean isDirty() {
+    return fileSynced.position() < furthest().position();
+  }
+
+  /// Whether durable bytes are neither in the journal nor synced in the file.
+  boolean hasUnsyncedWrites() {
+    return fileSynced.position() < written.position();
   }
 
   boolean isInGroup() {
-    return isInGroup;
+    return groupEnd != null;
   }
 
-  long groupOffset() {
-    return groupOffset;
+  boolean isFlushing() {
+    return flushEnd != null;
   }
 
-  long groupPosition() {
-    return groupPosition;
+  boolean wantsBypass() {
+    return wantsBypass;
   }
 
-  /// Whether the current or last group leaves its bytes to the journal instead of the data file.
-  boolean isInJournalOnly() {
-    return route != Route.FILE;
+  private SegmentEnd furthest() {
+    return written.position() > durable.position() ? written : durable;
   }
 
-  /// Whether exactly the bytes up to `position` are in the data file and synced.
-  boolean isInFile(long position) {
-    return position == synced.position() && position == writtenPosition;
+  /// Chooses the bypass if more bytes lack a route than a record may have, or more offsets than
+  /// recovery doubts for a lost frame. Returns whether that is news.
+  boolean appended(long offset, long position, int recordBytesMax) {
+    boolean isLarge =
+        position - routed.position() > recordBytesMax
+            || offset - routed.offset() > SegmentTail.UNSYNCED_RECORDS_MAX;
+    boolean isNews = isLarge && !wantsBypass;
+    wantsBypass |= isNews;
+    return isNews;
   }
 
-  /// The number of records that are unsynced if the group ends without a sync.
-  long unsyncedRecords() {
-    return groupOffset - synced.offset();
-  }
+  // Commit groups.
 
-  /// Takes everything appended into a group.
-  ///
-  /// @param mayDeferWrite whether to skip the data file if the journal's image of the last block
-  ///   holds every byte that the file lacks
-  /// @param journaledBytesMax with `mayDeferWrite`, how many new bytes the journal may take instead
-  void beginGroup(AppendBuffer buffer, boolean mayDeferWrite, long journaledBytesMax) {
-    groupPosition = buffer.position();
-    groupOffset = buffer.endOffset();
-    groupDigest = buffer.digest();
-    isInGroup = true;
-    route = mayDeferWrite ? deferredRoute(journaledBytesMax) : Route.FILE;
-  }
-
-  private Route deferredRoute(long journaledBytesMax) {
-    if (groupPosition - durablePosition
-            <= Math.min(journaledBytesMax, TailRecord.APPENDED_BYTES_MAX)
-        && groupPosition - writtenPosition <= UNWRITTEN_BYTES_MAX
-        && earlyPosition <= writtenPosition) {
-      return Route.JOURNAL;
+  /// The size of the records that [#beginGroup] would lead to; 0 if there are none.
+  int recordBytes(long appendedPosition, long generation) {
+    long start = furthest().position();
+    long newBytes = takesAppends() ? appendedPosition - start : 0;
+    long sizeBytes = newBytes == 0 ? 0 : TailRecord.HEADER_BYTES + newBytes;
+    if (needsBaseRecord(newBytes, generation)) {
+      sizeBytes += TailRecord.HEADER_BYTES + start % Disk.BLOCK_BYTES;
     }
-    return lacksOnlyLastBlock(groupPosition) ? Route.LAST_BLOCK : Route.FILE;
+    return (int) sizeBytes;
   }
 
-  private boolean lacksOnlyLastBlock(long position) {
-    return position % Disk.BLOCK_BYTES != 0
-        && AlignedMemory.roundDown(position, Disk.BLOCK_BYTES) <= writtenPosition;
+  private boolean takesAppends() {
+    return !wantsBypass && !isBypassing;
   }
 
-  /// Whether the file lacks durable bytes that a carried record would not have.
-  boolean needsWriteBack() {
-    return writtenPosition < AlignedMemory.roundDown(durablePosition, Disk.BLOCK_BYTES);
+  private boolean needsBaseRecord(long newBytes, long generation) {
+    return written.position() > durable.position()
+        || ((newBytes > 0 || wantsBypass) && !hasLastBlockIn(generation));
   }
 
-  /// The file has all durable bytes, synced.
-  void endWriteBack() {
-    writtenPosition = durablePosition;
+  private boolean hasLastBlockIn(long generation) {
+    return recordedGeneration == generation || durable.position() == 0;
   }
 
-  /// The position up to which the data file is written and synced.
-  long syncedInFile() {
-    return Math.min(synced.position(), writtenPosition);
+  void beginGroup(SegmentEnd appended, long generation) {
+    groupStart = furthest();
+    SegmentEnd end = takesAppends() ? appended : groupStart;
+    hasBaseRecord = needsBaseRecord(end.position() - groupStart.position(), generation);
+    groupEnd = end;
+    if (end.position() > routed.position()) {
+      routed = end;
+    }
   }
 
-  /// The block at which the next write begins.
-  long nextWritePosition() {
-    return Math.max(earlyPosition, AlignedMemory.roundDown(writtenPosition, Disk.BLOCK_BYTES));
+  /// Whether the group may be acknowledged before the journal is synced. The image of a last block
+  /// must be synced before that block is rewritten.
+  boolean mayBeSyncedLater(long generation) {
+    return spec.isSyncedLater()
+        && hasLastBlockIn(generation)
+        && Objects.requireNonNull(groupEnd).offset() - journalSynced.offset()
+            < SegmentTail.UNSYNCED_RECORDS_MAX;
   }
 
-  /// The block at which the next early write begins, while a group is being synced.
-  long nextEarlyPosition() {
-    long afterGroup = isInGroup && route == Route.FILE ? groupPosition : 0;
-    return Math.max(nextWritePosition(), AlignedMemory.roundDown(afterGroup, Disk.BLOCK_BYTES));
+  void putRecords(ByteBuffer target, AppendBuffer buffer, boolean isWriteAhead) {
+    SegmentEnd end = Objects.requireNonNull(groupEnd);
+    if (hasBaseRecord) {
+      long blockStart = AlignedMemory.roundDown(groupStart.position(), Disk.BLOCK_BYTES);
+      int imageBytes = (int) (groupStart.position() - blockStart);
+      if (fileSynced.position() >= groupStart.position()) {
+        TailRecord.putHeader(target, Kind.SYNCED, spec, groupStart, groupStart, imageBytes);
+      } else {
+        Kind kind = isWriteAhead ? Kind.JOURNALED : Kind.WRITTEN;
+        TailRecord.putHeader(target, kind, spec, safeEnd(), groupStart, imageBytes);
+      }
+      buffer.copyTo(target, blockStart, groupStart.position());
+    }
+    int newBytes = (int) (end.position() - groupStart.position());
+    if (newBytes > 0) {
+      if (isWriteAhead) {
+        TailRecord.putHeader(target, Kind.JOURNALED, spec, safeEnd(), end, newBytes);
+      } else {
+        TailRecord.putHeader(target, Kind.APPENDED, spec, groupStart, end, newBytes);
+      }
+      buffer.copyTo(target, groupStart.position(), end.position());
+    }
   }
 
-  void writtenEarly(long position) {
-    earlyPosition = position;
+  /// An end before which no power loss can take anything: the file is synced that far, and so is an
+  /// image of its last block.
+  private SegmentEnd safeEnd() {
+    boolean isImageSynced =
+        !spec.isSyncedLater() || fileSynced.position() <= journalSynced.position();
+    return isImageSynced ? fileSynced : journalSynced;
   }
 
-  int recordBytes() {
-    long imageBytes =
-        route == Route.JOURNAL ? groupPosition - durablePosition : groupPosition % Disk.BLOCK_BYTES;
-    return TailRecord.HEADER_BYTES + (int) imageBytes;
-  }
-
-  /// Puts the group's journal record, which names the synced end beside the new one.
-  void putRecord(ByteBuffer target, SegmentSpec spec, AppendBuffer buffer) {
-    if (route == Route.JOURNAL) {
-      TailRecord.putAppendedHeader(
-          target,
-          spec,
-          durableOffset,
-          durablePosition,
-          durableDigest,
-          groupOffset,
-          groupPosition,
-          groupDigest);
-      buffer.copyTo(target, durablePosition, groupPosition);
+  /// See [Journaled#putCarried].
+  void putCarried(ByteBuffer target) {
+    if (durable.position() == 0) {
       return;
     }
-    // A group that only wakes the segment has no new data, so nothing in it can be in doubt.
-    boolean isCarried = groupPosition == durablePosition;
-    TailRecord.put(
-        target,
-        spec,
-        isCarried,
-        synced.offset(),
-        synced.position(),
-        synced.digest(),
-        groupOffset,
-        groupPosition,
-        groupDigest,
-        buffer.lastBlock(groupPosition));
-  }
-
-  /// Puts a journal record that repeats the durable end.
-  void putCarried(ByteBuffer target, SegmentSpec spec, MemorySegment lastBlock) {
-    TailRecord.put(
-        target,
-        spec,
-        true,
-        durableOffset,
-        durablePosition,
-        durableDigest,
-        durableOffset,
-        durablePosition,
-        durableDigest,
-        lastBlock);
-  }
-
-  /// Makes the group's end the durable end.
-  void endGroup() {
-    durablePosition = groupPosition;
-    durableDigest = groupDigest;
-    durableOffset = groupOffset;
-    if (route == Route.FILE) {
-      writtenPosition = groupPosition;
+    if (isDirty() || isFlushing()) {
+      SegmentEnd safe = safeEnd().position() < durable.position() ? safeEnd() : durable;
+      TailRecord.putHeader(target, Kind.JOURNALED, spec, safe, durable, 0);
+    } else {
+      TailRecord.putHeader(target, Kind.SYNCED, spec, durable, durable, 0);
     }
-    isInGroup = false;
   }
 
-  void becameSynced() {
-    synced = durable();
+  void endGroup(long generation) {
+    durable = Objects.requireNonNull(groupEnd);
+    groupEnd = null;
+    recordedGeneration = generation;
+  }
+
+  /// Every record of an ended group is synced.
+  void journalSynced() {
+    journalSynced = durable;
+  }
+
+  // Flushes.
+
+  /// Whether a bypass may begin. If not, a commit group comes first.
+  boolean mayBypass(long generation) {
+    // Unsynced writes must not overtake the record with the image of their first block.
+    boolean awaitsRecord = spec.isSyncedLater() && written.position() > durable.position();
+    return wantsBypass && !awaitsRecord && hasLastBlockIn(generation);
+  }
+
+  /// Whether a bypass up to `end` may be acknowledged before the file is synced.
+  boolean mayBypassUnsynced(SegmentEnd end) {
+    return spec.isSyncedLater()
+        && end.offset() - fileSynced.offset() < SegmentTail.UNSYNCED_RECORDS_MAX;
+  }
+
+  /// Begins a flush of everything appended.
+  SegmentEnd beginBypass(SegmentEnd appended) {
+    wantsBypass = false;
+    isBypassing = true;
+    routed = appended;
+    flushEnd = appended;
+    return appended;
+  }
+
+  /// Begins a flush of what is durable.
+  SegmentEnd beginWriteBack() {
+    SegmentEnd end = furthest();
+    flushEnd = end;
+    return end;
+  }
+
+  SegmentEnd endFlush(boolean isSynced) {
+    written = Objects.requireNonNull(flushEnd);
+    if (isSynced) {
+      fileSynced = written;
+    }
+    flushEnd = null;
+    isBypassing = false;
+    return written;
   }
 }

@@ -16,9 +16,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
@@ -68,15 +66,6 @@ public final class Disk {
     }
   }
 
-  /// Opens a file of blocks that was just open, for whoever cannot go back: waits for a descriptor.
-  public StorageFile openBlocksAgain(Path path) throws StoreException {
-    try {
-      return FileNames.openWithRetry(() -> open(path, StorageIo.Mode.WRITE));
-    } catch (IOException e) {
-      throw failed("open", path, e);
-    }
-  }
-
   private StorageFile open(Path path, StorageIo.Mode mode) throws IOException {
     StorageFile file = io.open(path, mode, true);
     if (file.alignmentBytes() > BLOCK_BYTES) {
@@ -88,32 +77,8 @@ public final class Disk {
 
   /// Writes zeros over [from, to), both multiples of the block, and does not sync.
   public void prewrite(StorageFile file, long from, long to) throws StoreException {
-    prewrite(file, from, to, 1);
-  }
-
-  /// As above, with several pieces in flight. None is in flight when it returns or throws.
-  public void prewrite(StorageFile file, long from, long to, int inFlight) throws StoreException {
-    for (long position = from; position < to; ) {
-      List<Pending> writes = new ArrayList<>();
-      for (; position < to && writes.size() < inFlight; position += PIECE_BYTES) {
-        MemorySegment piece = zeros(Math.min(PIECE_BYTES, to - position));
-        writes.add(new Pending(file, piece.byteSize(), startWrite(file, position, piece)));
-      }
-      writes.forEach(write -> write.done.exceptionally(_ -> 0).join());
-      for (Pending write : writes) {
-        check("write", file, write.sizeBytes, await(write.done));
-      }
-    }
-  }
-
-  /// Gives a file blocks that read as zeros and are not written.
-  ///
-  /// @return false when that cannot be done here
-  public boolean allocate(StorageFile file, long from, long to) throws StoreException {
-    try {
-      return io.allocate(file, from, to);
-    } catch (IOException e) {
-      throw failed("allocate", file.path(), e);
+    for (long position = from; position < to; position += PIECE_BYTES) {
+      write(file, position, zeros(Math.min(PIECE_BYTES, to - position)));
     }
   }
 
@@ -215,6 +180,18 @@ public final class Disk {
     MemorySegment memory = AlignedMemory.allocate(Arena.ofAuto(), bytes.length);
     MemorySegment.copy(bytes, 0, memory, ValueLayout.JAVA_BYTE, 0, bytes.length);
     return memory;
+  }
+
+  /// Creates a directory durably, unless it exists.
+  public void makeDirectory(Path directory) throws StoreException {
+    if (!Files.isDirectory(directory)) {
+      try {
+        Files.createDirectories(directory);
+      } catch (IOException e) {
+        throw failed("create", directory, e);
+      }
+      syncDirectory(directory.resolve("..").normalize());
+    }
   }
 
   public void syncDirectory(Path directory) throws StoreException {

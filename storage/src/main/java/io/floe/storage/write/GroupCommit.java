@@ -5,54 +5,44 @@ import io.floe.storage.StoreException;
 import io.floe.storage.format.TailJournal;
 import io.floe.storage.format.TailRecord;
 import io.floe.storage.io.ResubmittingTransfers;
-import io.floe.storage.io.StorageFile;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
-import org.jspecify.annotations.Nullable;
 
-/// Makes the appends of all segments durable together, one commit group at a time.
+/// Makes the appends of all segments durable together, one commit group at a time. A group is one
+/// write and one sync of the journal, however many segments it has.
 ///
-/// 1. *Drain.* Every segment with new bytes records how far the group takes it.
-/// 2. *Write*, in parallel, the touched blocks of each segment and one frame of the tail journal
-///    with a record for each segment. A block that appends still change is written from a copy
-///    ([WriteStaging]).
-/// 3. *Sync*, once all writes have completed, the journal and each touched file that the journal's
-///    sync does not cover ([StorageFile#flushDomain()]).
-/// 4. *Publish*, once all syncs have completed, each segment's new end to its listener.
+/// 1. *Drain.* Every segment with news puts its records into a frame; see [CommitState].
+/// 2. *Write* the frame.
+/// 3. *Sync* the journal, unless the group may put that off ([DeferredSync]).
+/// 4. *Publish* each segment's new end to its listener.
 ///
-/// A group may put off some writes, or its sync: see [DeferredSync]. It may also find large appends
-/// written already: see [EarlyWrites].
+/// Groups never overlap. Recovery relies on this: only the last frame, and after a machine crash
+/// the unsynced ones, can be incomplete. Appends that arrive meanwhile form the next group, so
+/// groups grow with the load.
 ///
-/// Groups never overlap. When a frame is written, every earlier group is written, and synced up to
-/// the last sync. Recovery relies on this: only the last group, and after a machine crash the
-/// unsynced ones, can be incomplete. It also keeps at most one write per block in flight. Appends
-/// that arrive meanwhile form the next group, so groups grow with the load.
+/// When the journal's file is full, the other one is reused, but only once [WriteBack] no longer
+/// needs it. Until then appends wait, and only releases are committed.
 ///
 /// Thread-safety: the first group of methods any thread; the rest the store thread.
 final class GroupCommit {
-  /// Set in the number of every operation that a group submits.
-  static final long OPERATION_FLAG = 1L << 62;
+  /// The number of the one operation that a group has in flight.
+  static final long OPERATION = 1L << 62;
 
   private static final long GATHER_NANOS_MAX = 100_000;
   private static final long GATHER_SHARE = 4;
 
-  /// The part of a journal file that the small appends of one frame may take.
-  private static final long JOURNALED_SHARE = 4;
+  /// A frame takes no further segment beyond this size.
+  private static final int FRAME_BYTES = 4 << 20;
 
-  /// What the running writes and syncs are for.
-  private enum Purpose {
-    GROUP,
-    /// The files catch up with earlier groups, and the journal gets no frame.
-    EARLIER_GROUPS
-  }
+  /// The part of a journal file that is kept for releases. On a full disk write-back stops, and
+  /// only deletions can make room for it.
+  private static final int RELEASES_SHARE = 16;
 
   private enum Phase {
     IDLE,
@@ -62,34 +52,33 @@ final class GroupCommit {
 
   private record Release(long segment, CompletableFuture<Void> done) {}
 
-  private final GroupIo io;
-  private final EarlyWrites early;
-  private final DeferredSync deferred;
-  private final long inflightBytesMax;
-
+  private final ResubmittingTransfers device;
+  private final Backlog backlog;
+  private final WriteBack writeBack;
+  private final Consumer<StoreException> failStore;
+  private final DeferredSync deferred = new DeferredSync();
   private final ManyToOneConcurrentLinkedQueue<SegmentTail> dirty =
-      new ManyToOneConcurrentLinkedQueue<>();
-  private final ManyToOneConcurrentLinkedQueue<SegmentTail> throttled =
       new ManyToOneConcurrentLinkedQueue<>();
   private final ManyToOneConcurrentLinkedQueue<Release> releases =
       new ManyToOneConcurrentLinkedQueue<>();
-  private final AtomicLong inflightBytes = new AtomicLong();
   private final DurationHistogram syncDurations = new DurationHistogram();
-  private volatile long committedBytes;
+  private final TailJournal journal;
+  private final Collection<Journaled> unsealed;
 
-  private @Nullable TailJournal journal;
-  private Iterable<? extends Journaled> unsealed = List.of();
-
+  private boolean isWriteAhead;
   private Phase phase = Phase.IDLE;
+  private boolean isInFlight;
+
+  /// Whether something did not fit into the active file.
+  private boolean isFull;
+
   private final List<SegmentTail> group = new ArrayList<>();
   private final List<Release> groupReleases = new ArrayList<>();
-  private final Set<SegmentTail> writtenBack = new LinkedHashSet<>();
-  private long groupRecordBytes;
   private boolean isGroupSynced;
 
-  private Purpose purpose = Purpose.GROUP;
-  private boolean hasLargeAppend;
+  /// 0 while only earlier groups are being synced.
   private long frameBytes;
+
   private long groupStartNanos;
   private long syncStartNanos;
   private long gatherUntilNanos = System.nanoTime();
@@ -98,13 +87,17 @@ final class GroupCommit {
 
   GroupCommit(
       ResubmittingTransfers device,
-      DeferredSync deferred,
-      long inflightBytesMax,
+      TailJournal journal,
+      Collection<Journaled> unsealed,
+      Backlog backlog,
+      WriteBack writeBack,
       Consumer<StoreException> failStore) {
-    this.io = new GroupIo(device, failStore);
-    this.early = new EarlyWrites(device, failStore);
-    this.deferred = deferred;
-    this.inflightBytesMax = inflightBytesMax;
+    this.device = device;
+    this.journal = journal;
+    this.unsealed = unsealed;
+    this.backlog = backlog;
+    this.writeBack = writeBack;
+    this.failStore = failStore;
   }
 
   // Any thread.
@@ -113,33 +106,12 @@ final class GroupCommit {
     dirty.offer(tail);
   }
 
-  void offerLarge(SegmentTail tail) {
-    early.offer(tail);
-  }
-
   void offerRelease(long segment, CompletableFuture<Void> done) {
     releases.offer(new Release(segment, done));
   }
 
-  void appended(int sizeBytes) {
-    inflightBytes.addAndGet(sizeBytes);
-  }
-
-  boolean admits(int sizeBytes) {
-    long now = inflightBytes.get();
-    return now == 0 || now + sizeBytes <= inflightBytesMax;
-  }
-
-  void awaitInflight(SegmentTail tail) {
-    throttled.offer(tail);
-  }
-
-  long committedBytes() {
-    return committedBytes;
-  }
-
-  long inflightBytes() {
-    return inflightBytes.get();
+  void requestSync(CompletableFuture<Void> done) {
+    deferred.request(done);
   }
 
   DurationHistogram syncDurations() {
@@ -148,17 +120,12 @@ final class GroupCommit {
 
   // The store thread.
 
-  void adopt(TailJournal journal, Iterable<? extends Journaled> unsealed) {
-    this.journal = journal;
-    this.unsealed = unsealed;
+  void useWriteAhead() {
+    isWriteAhead = true;
   }
 
   boolean isIdle() {
     return phase == Phase.IDLE;
-  }
-
-  boolean canStart() {
-    return phase == Phase.IDLE && journal != null;
   }
 
   /// How many segments the last finished group had.
@@ -166,111 +133,55 @@ final class GroupCommit {
     return lastGroupSegments;
   }
 
-  int inFlight() {
-    return io.inFlight() + early.inFlight();
-  }
-
-  /// Whether large appends should wake the thread, because they can be written now. It is expected
-  /// only after a group that had one, so small appends keep the cheapest way of waiting.
-  boolean expectsEarlyWrites() {
-    return hasLargeAppend && mayWriteEarly();
-  }
-
-  boolean hasEarlyWrites() {
-    return mayWriteEarly() && early.hasOffers();
-  }
-
-  private boolean mayWriteEarly() {
-    return phase == Phase.SYNCING && purpose == Purpose.GROUP;
-  }
-
-  /// Whether no operation of the current phase is in flight.
-  boolean isPhaseComplete() {
-    return io.inFlight() == 0;
-  }
-
-  /// How many completions are worth waking up for.
-  int completionsWanted() {
-    return expectsEarlyWrites()
-        ? 1
-        : Math.max(1, phase == Phase.WRITING ? inFlight() : io.inFlight());
+  long nanosUntilDue(long maxNanos) {
+    return isIdle() ? deferred.nanosUntilDue(maxNanos) : maxNanos;
   }
 
   /// Whether there is something to commit or to sync now.
   boolean hasWork(boolean isStopping) {
-    return !dirty.isEmpty()
-        || !releases.isEmpty()
-        || isDrained()
-        || deferred.isSyncDue(isStopping)
-        || deferred.isWriteDue(isStopping);
+    return hasFrame() || deferred.isDue(isStopping);
   }
 
-  /// Whether a group has been taken from the queues. While idle, such a group waits for a sync.
-  private boolean isDrained() {
-    return !group.isEmpty() || !groupReleases.isEmpty();
+  boolean hasQueued() {
+    return !dirty.isEmpty() || !releases.isEmpty();
   }
 
-  /// Forms the next group, or starts a deferred sync that is due. No group may be running.
+  private boolean hasFrame() {
+    return isFull
+        ? !writeBack.needs(lastGenerationToFree())
+            || (!releases.isEmpty() && journal.roomBytes() > 0)
+        : hasQueued();
+  }
+
+  /// Earlier releases read only the newest generation, so for them the active one must be free too.
+  private long lastGenerationToFree() {
+    return isWriteAhead ? journal.generation() - 1 : journal.generation();
+  }
+
+  /// Starts the next group, or a deferred sync that is due. No group may be running.
   void start(boolean isStopping) {
-    TailJournal journal = this.journal;
-    if (journal == null || !hasWork(isStopping)) {
-      return;
-    }
-    if (!isDrained() && deferred.isWriteDue(isStopping)) {
-      deferred.queueWrites(dirty, isStopping);
-    }
-    if (!isDrained() && (!dirty.isEmpty() || !releases.isEmpty())) {
-      gather();
-      drain(journal);
-    }
-    if (!isDrained()) {
-      if (deferred.isSyncDue(isStopping)) {
-        startSettling(journal);
-      }
-      return;
-    }
-    if (!journal.fits(groupRecordBytes)) {
-      // The next file carries only last blocks. Everything before them must be synced in its file.
-      deferred.takeJournaled(writtenBack);
-      // Those that are due for a write have left the deferred ones.
-      group.stream().filter(SegmentTail::needsWriteBack).forEach(writtenBack::add);
-      if (!deferred.unsynced().isEmpty() || !writtenBack.isEmpty()) {
-        startSettling(journal);
+    if (isFull && !writeBack.needs(lastGenerationToFree())) {
+      if (deferred.hasUnsynced()) {
+        // The next generation relies on the images in this one.
+        startSyncing();
         return;
       }
       journal.switchFiles();
+      isFull = false;
     }
-    isGroupSynced = mustSync(journal, isStopping);
-    startWriting(journal);
-  }
-
-  private void startWriting(TailJournal journal) {
-    ByteBuffer records = journal.begin(groupRecordBytes);
-    if (journal.isFirst()) {
-      for (Journaled each : unsealed) {
-        records = journal.room(each.carriedBytesMax() + groupRecordBytes);
-        each.putCarried(records);
-      }
+    if (hasFrame() && drain()) {
+      isGroupSynced |= deferred.isDue(isStopping);
+      MemorySegment frame = journal.seal();
+      frameBytes = frame.byteSize();
+      phase = Phase.WRITING;
+      isInFlight = true;
+      device.write(journal.activeFile(), journal.framePosition(), frame, OPERATION);
+    } else if (deferred.isDue(isStopping)) {
+      startSyncing();
     }
-    for (Release each : groupReleases) {
-      TailRecord.putReleased(records, each.segment);
+    if (isFull) {
+      writeBack.hurry(lastGenerationToFree());
     }
-    StorageFile journalFile = journal.activeFile();
-    for (SegmentTail each : group) {
-      each.putRecord(records);
-      each.addWrites(io);
-      if (isGroupSynced && !deferred.unsynced().contains(each)) {
-        addSync(each, journalFile);
-      }
-    }
-    if (isGroupSynced) {
-      beginSync(journalFile);
-    }
-    MemorySegment frame = journal.seal();
-    frameBytes = frame.byteSize();
-    io.addWrite(journalFile, journal.framePosition(), frame);
-    purpose = Purpose.GROUP;
-    phase = Phase.WRITING;
   }
 
   /// Waits, at most a quarter of the last group's duration, for as many bytes as that group had.
@@ -278,193 +189,128 @@ final class GroupCommit {
   /// first would get a group of its own, and the others would wait for two.
   @SuppressWarnings("ThreadPriorityCheck") // Only a hint is needed: the writers need a core.
   private void gather() {
-    while (inflightBytes.get() < lastGroupBytes && System.nanoTime() - gatherUntilNanos < 0) {
+    while (backlog.inflightBytes() < lastGroupBytes && System.nanoTime() - gatherUntilNanos < 0) {
       Thread.yield();
     }
   }
 
-  private void drain(TailJournal journal) {
+  /// Puts what is queued and fits into a frame. Returns false if there is nothing to write.
+  private boolean drain() {
+    gather();
     groupStartNanos = System.nanoTime();
-    groupRecordBytes = 0;
-    hasLargeAppend = early.endOffers();
-    SegmentTail tail;
-    while ((tail = dirty.poll()) != null) {
-      group.add(tail);
-    }
-    // After the queue is drained: from here on appends queue a segment again, for the next group.
-    long journaledMax =
-        deferred.mayJournalAppends() ? journal.capacityBytes() / JOURNALED_SHARE : 0;
-    group.removeIf(each -> !begin(each, journaledMax));
-    Release release;
-    while ((release = releases.poll()) != null) {
-      groupReleases.add(release);
-      groupRecordBytes += TailRecord.RELEASED_BYTES;
-    }
-  }
-
-  private boolean begin(SegmentTail tail, long journaledBytesMax) {
-    if (!tail.beginGroup(deferred.mayDeferWrites(), journaledBytesMax - groupRecordBytes)) {
-      return false;
-    }
-    groupRecordBytes += tail.recordBytes();
-    return true;
-  }
-
-  /// The first frame of a journal file replaces all earlier frames, and a release replaces a
-  /// segment's records, so both must be synced.
-  private boolean mustSync(TailJournal journal, boolean isStopping) {
-    if (journal.isFirst() || !groupReleases.isEmpty() || deferred.isSyncDue(isStopping)) {
-      return true;
-    }
-    for (SegmentTail each : group) {
-      if (!each.mayBeSyncedLater()) {
-        return true;
+    ByteBuffer records = journal.begin(0);
+    if (journal.isFirst()) {
+      for (Journaled each : unsealed) {
+        records = journal.room(TailRecord.HEADER_BYTES);
+        each.putCarried(records);
       }
     }
-    return false;
+    Release release;
+    while ((release = releases.peek()) != null) {
+      if (records.position() + TailRecord.RELEASED_BYTES > journal.roomBytes()) {
+        isFull = true;
+        break;
+      }
+      records = journal.room(TailRecord.RELEASED_BYTES);
+      TailRecord.putReleased(records, release.segment);
+      groupReleases.add(releases.poll());
+    }
+    // A first frame replaces earlier ends, and a release replaces a segment's records.
+    isGroupSynced = journal.isFirst() || !groupReleases.isEmpty();
+    drainSegments(records);
+    return isGroupSynced || !group.isEmpty();
   }
 
-  private void addSync(SegmentTail tail, StorageFile journalFile) {
-    if (tail.mustSyncApartFrom(journalFile)) {
-      io.addSync(tail.file());
-    }
-  }
-
-  /// Adds the files that earlier groups left unsynced, and the journal.
-  private void beginSync(StorageFile journalFile) {
-    for (SegmentTail each : deferred.unsynced()) {
-      addSync(each, journalFile);
-    }
-    io.addSync(journalFile);
-    deferred.beginSync();
-  }
-
-  private void startSettling(TailJournal journal) {
-    purpose = Purpose.EARLIER_GROUPS;
-    for (SegmentTail each : writtenBack) {
-      each.addWriteBack(io, journal.activeFile());
-    }
-    beginSync(journal.activeFile());
-    phase = Phase.WRITING;
-    if (writtenBack.isEmpty()) {
-      startSyncing();
+  private void drainSegments(ByteBuffer frame) {
+    long roomBytes = journal.roomBytes() - journal.capacityBytes() / RELEASES_SHARE;
+    ByteBuffer records = frame;
+    SegmentTail tail;
+    // A segment that was appended to since it joined this group waits for the next one.
+    while (!isFull
+        && records.position() < FRAME_BYTES
+        && (tail = dirty.peek()) != null
+        && !tail.isInGroup()) {
+      long leftBytes = Math.max(0, roomBytes - records.position());
+      int sizeBytes = tail.beginGroup(journal.generation(), leftBytes);
+      if (sizeBytes > leftBytes) {
+        isFull = true;
+        return;
+      }
+      dirty.poll();
+      if (sizeBytes > 0) {
+        records = journal.room(sizeBytes);
+        tail.putRecords(records, isWriteAhead);
+        isGroupSynced |= !tail.mayBeSyncedLater(journal.generation());
+        group.add(tail);
+      }
     }
   }
 
   private void startSyncing() {
-    io.startSyncing();
+    deferred.beginSync();
     phase = Phase.SYNCING;
+    isInFlight = true;
     syncStartNanos = System.nanoTime();
+    device.sync(journal.activeFile(), OPERATION);
   }
 
-  /// Submits the operations of the current phase until `inFlightMax` of them run.
-  void submit(int inFlightMax) {
-    io.submit(inFlightMax - early.inFlight());
-    if (mayWriteEarly()) {
-      // Half of the queue stays free for syncs.
-      early.submit(inFlightMax / 2 - io.inFlight());
+  void onComplete(int result) {
+    isInFlight = false;
+    if (phase == Phase.WRITING && result != frameBytes) {
+      failStore.accept(
+          StoreThread.fatal("write", journal.activeFile(), journal.framePosition(), result));
+    } else if (phase == Phase.SYNCING && result < 0) {
+      failStore.accept(StoreThread.fatal("sync", journal.activeFile(), 0, result));
     }
   }
 
-  void onComplete(long operation, int result) {
-    if ((operation & EarlyWrites.OPERATION_FLAG) != 0) {
-      early.onComplete(operation, result);
-    } else {
-      io.onComplete(operation, result);
-    }
-  }
-
-  /// Enters the next phase if every operation of this one has completed.
-  void advance(boolean hasFailed, int inFlightMax) {
-    if (phase == Phase.IDLE || io.inFlight() > 0) {
+  /// Enters the next phase if the operation of this one has completed.
+  void advance(boolean hasFailed) {
+    if (phase == Phase.IDLE || isInFlight) {
       return;
     }
     if (hasFailed) {
-      reset();
-    } else if (phase == Phase.WRITING && io.isComplete() && early.inFlight() == 0) {
-      if (isGroupSynced || purpose == Purpose.EARLIER_GROUPS) {
-        startSyncing();
-        submit(inFlightMax);
-      } else {
-        finishGroup();
-      }
-    } else if (phase == Phase.SYNCING && io.isComplete()) {
-      if (purpose == Purpose.EARLIER_GROUPS) {
-        finishSettling();
-      } else {
-        finishGroup();
-      }
+      group.clear();
+      phase = Phase.IDLE;
+    } else if (phase == Phase.WRITING && isGroupSynced) {
+      startSyncing();
+    } else {
+      finish(phase == Phase.SYNCING);
     }
   }
 
-  private void endSync() {
-    syncDurations.record(System.nanoTime() - syncStartNanos);
-    if (journal != null) {
-      journal.synced();
-    }
-    deferred.endSync();
-  }
-
-  private void finishSettling() {
-    writtenBack.forEach(SegmentTail::endWriteBack);
-    writtenBack.clear();
-    endSync();
-    io.reset();
+  private void finish(boolean isSynced) {
     phase = Phase.IDLE;
-  }
-
-  private void finishGroup() {
-    if (journal != null) {
+    if (frameBytes > 0) {
       journal.written(frameBytes);
     }
-    if (isGroupSynced) {
-      endSync();
+    if (isSynced) {
+      syncDurations.record(System.nanoTime() - syncStartNanos);
+      journal.synced();
+      deferred.endSync();
     } else {
-      deferred.deferSync(group);
+      deferred.defer(group);
     }
-    long durableBytes = 0;
-    for (SegmentTail tail : group) {
-      deferred.trackWrite(tail);
-      durableBytes += tail.endGroup(isGroupSynced);
+    if (frameBytes > 0) {
+      publish(isSynced);
+      frameBytes = 0;
     }
-    inflightBytes.addAndGet(-durableBytes);
-    long committed = committedBytes;
-    committedBytes = committed + durableBytes;
-    lastGroupBytes = durableBytes;
-    lastGroupSegments = group.size();
+  }
+
+  private void publish(boolean isSynced) {
+    long committedBefore = backlog.committedBytes();
     long now = System.nanoTime();
-    gatherUntilNanos = now + Math.min((now - groupStartNanos) / GATHER_SHARE, GATHER_NANOS_MAX);
-    for (Release release : groupReleases) {
-      release.done.complete(null);
+    for (SegmentTail tail : group) {
+      tail.endGroup(journal.generation(), isSynced, now);
+      writeBack.committed(tail, now);
     }
-    groupReleases.clear();
-    reset();
-    // Not before half is free, or a throttled writer would be woken for each single batch.
-    if (inflightBytes.get() <= inflightBytesMax / 2) {
-      SegmentTail tail;
-      while ((tail = throttled.poll()) != null) {
-        tail.notifySpace();
-      }
-    }
-  }
-
-  private void reset() {
+    // Bytes that bypass the journal are no reason to wait for a fuller frame.
+    lastGroupBytes = Math.min(frameBytes, backlog.committedBytes() - committedBefore);
+    lastGroupSegments = group.size();
     group.clear();
-    writtenBack.clear();
-    io.reset();
-    phase = Phase.IDLE;
-  }
-
-  void failReleases(StoreException cause) {
-    groupReleases.forEach(each -> each.done.completeExceptionally(cause));
+    gatherUntilNanos = now + Math.min((now - groupStartNanos) / GATHER_SHARE, GATHER_NANOS_MAX);
+    groupReleases.forEach(release -> release.done.complete(null));
     groupReleases.clear();
-    drainQueued(each -> each.completeExceptionally(cause));
-  }
-
-  void drainQueued(Consumer<CompletableFuture<?>> target) {
-    Release release;
-    while ((release = releases.poll()) != null) {
-      target.accept(release.done);
-    }
+    backlog.notifyIfShrunk();
   }
 }

@@ -11,9 +11,6 @@ public interface Journaled {
   /// A copy of the index of the synced bytes; empty if the segment is damaged.
   SparseIndex syncedIndex();
 
-  /// An upper bound for the size of the carried record.
-  int carriedBytesMax();
-
-  /// Puts the record of the durable end, or nothing if no byte is durable yet.
+  /// Puts a record of the durable end without an image, or nothing if no byte is durable yet.
   void putCarried(ByteBuffer target);
 }

@@ -4,10 +4,10 @@ import io.floe.model.batch.ChainDigest;
 import io.floe.storage.OffsetRange;
 import io.floe.storage.RecoveredSegment;
 import io.floe.storage.SegmentSpec;
+import io.floe.storage.format.SegmentEnd;
 import io.floe.storage.format.SparseIndex;
 import io.floe.storage.format.TailRecord;
 import io.floe.storage.read.StoredSegment;
-import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -57,26 +57,10 @@ public record RecoveredTail(
   }
 
   @Override
-  public int carriedBytesMax() {
-    return TailRecord.HEADER_BYTES;
-  }
-
-  /// Without an image: nothing writes to the segment.
-  @Override
   public void putCarried(ByteBuffer target) {
-    if (!isRecorded) {
-      return;
+    if (isRecorded) {
+      SegmentEnd end = new SegmentEnd(segment.endOffset(), position, segment.digest());
+      TailRecord.putHeader(target, TailRecord.Kind.SYNCED, segment.spec(), end, end, 0);
     }
-    TailRecord.put(
-        target,
-        segment.spec(),
-        true,
-        segment.endOffset(),
-        position,
-        segment.digest(),
-        segment.endOffset(),
-        position,
-        segment.digest(),
-        MemorySegment.NULL);
   }
 }

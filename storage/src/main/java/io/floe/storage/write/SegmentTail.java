@@ -7,38 +7,33 @@ import io.floe.storage.RecoveredSegment;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.StoreException;
 import io.floe.storage.TailSlice;
+import io.floe.storage.format.SegmentEnd;
 import io.floe.storage.format.SparseIndex;
-import io.floe.storage.format.TailRecord;
-import io.floe.storage.io.AlignedMemory;
-import io.floe.storage.io.StorageFile;
 import io.floe.storage.read.StoredSegment;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// A segment that takes appends. It owns the life cycle, the fence and the one lock under which its
-/// three parts change: [AppendBuffer] (the appending thread), [CommitState] (the store thread) and
-/// [SegmentFile] (the maintenance thread). Bytes are copied outside that lock.
+/// two parts change: [AppendBuffer] (the appending thread) and [CommitState] (the store thread).
+/// Bytes are copied outside that lock.
 ///
 /// ```
-/// NEW ──first reserve──> WARM ──idle──> COLD ──reserve──> WAKING ──group──> WARM
-///  └───────────────── seal, delete or failure: CLOSED <──────────────────┘
+/// NEW ──first reserve──> WARM ──idle──> COLD ──reserve──> WARM
+///  └─────────── seal, delete or failure: CLOSED <──────────┘
 /// ```
 ///
-/// NEW has no file. WARM has an open file, its last block in memory and an image of that block in
-/// the tail journal. COLD has neither file nor memory, and the journal may drop the image because
-/// nothing writes the block. WAKING has read the block back and waits for a commit group to put its
-/// image into the journal again. A recovered segment starts COLD, or NEW if it is empty.
+/// NEW has no durable descriptor. WARM has its last block in memory, and all that its file lacks.
+/// COLD has nothing in memory, and its file is complete. A recovered segment starts COLD, or NEW if
+/// it is empty.
 ///
 /// In any state the segment may be fenced. It then drops appends, and takes recovery writes of the
-/// fence's attempt or a higher one. Everything is synced before the tail closes or a fence is
-/// reported.
+/// fence's attempt or a higher one.
 ///
 /// Thread-safety: see [OpenSegment]; the other methods are grouped by the thread that calls them.
 public final class SegmentTail implements OpenSegment, Journaled {
@@ -49,31 +44,33 @@ public final class SegmentTail implements OpenSegment, Journaled {
   /// The attempt number of an append that is not a recovery write.
   private static final long NORMAL = -1;
 
+  /// A segment whose first append is this large is expected to grow fast.
+  private static final int HOT_BYTES = 64 << 10;
+
   public enum State {
     NEW,
     WARM,
     COLD,
-    WAKING,
     CLOSED
   }
 
   /// What all tails of a store share.
   ///
-  /// @param allocator asked to create, extend or reopen a tail's file; answers by [#notifySpace]
+  /// @param preparer asked to make a NEW or COLD tail WARM; answers by [#notifySpace]
   public record Context(
-      StoreThread thread,
-      Consumer<SegmentTail> allocator,
+      AppendPipeline appends,
+      Consumer<SegmentTail> preparer,
       SpaceReserve reserve,
       int indexIntervalBytes) {}
 
   private final SegmentSpec spec;
-  private final StoreThread thread;
-  private final Consumer<SegmentTail> allocator;
+  private final AppendPipeline appends;
+  private final Backlog backlog;
+  private final Consumer<SegmentTail> preparer;
   private final SpaceReserve spaceReserve;
   private final StoredSegment stored;
   private final AppendBuffer buffer;
   private final CommitState commits;
-  private final SegmentFile file = new SegmentFile();
 
   /// Whether the journal had a record of the segment when this tail was created.
   private final boolean wasRecorded;
@@ -99,8 +96,14 @@ public final class SegmentTail implements OpenSegment, Journaled {
   private boolean isAppending;
   private boolean isQueued;
 
-  /// Whether the next group must write the bytes that only the journal has.
-  private boolean isWriteDue;
+  private boolean isPreparationRequested;
+  private boolean isPreparing;
+  private boolean hasNoSpace;
+  private boolean hasFiles;
+  private boolean isHot;
+
+  /// Whether the bytes that its file lacks were dropped.
+  private boolean isDiscarded;
 
   private long lastUseNanos = System.nanoTime();
   private int lastBlockCrc;
@@ -151,8 +154,9 @@ public final class SegmentTail implements OpenSegment, Journaled {
     SegmentEnd start = new SegmentEnd(segment.endOffset(), found.position(), segment.digest());
     boolean isEmpty = start.position() == 0;
     this.spec = segment.spec();
-    this.thread = context.thread;
-    this.allocator = context.allocator;
+    this.appends = context.appends;
+    this.backlog = context.appends.backlog();
+    this.preparer = context.preparer;
     this.spaceReserve = context.reserve;
     this.stored = found.stored();
     this.buffer =
@@ -162,7 +166,7 @@ public final class SegmentTail implements OpenSegment, Journaled {
             found.index().below(start.position()),
             context.indexIntervalBytes,
             start);
-    this.commits = new CommitState(start);
+    this.commits = new CommitState(spec, start);
     this.wasRecorded = found.isRecorded();
     this.doubtEnd = doubtEnd;
     this.onDoubtRewritten = onDoubtRewritten;
@@ -170,6 +174,8 @@ public final class SegmentTail implements OpenSegment, Journaled {
     this.state = isEmpty ? State.NEW : State.COLD;
     this.reservedPosition = start.position();
     this.isEndUnverified = !isEmpty;
+    this.hasFiles = !isEmpty;
+    this.isHot = spec.isHot();
     this.listener = listener;
   }
 
@@ -191,17 +197,17 @@ public final class SegmentTail implements OpenSegment, Journaled {
   }
 
   private Space reserveFor(long attempt, int sizeBytes) {
-    if (thread.failure() != null || !admits(attempt)) {
+    if (appends.refusesAppends() || !admits(attempt)) {
       return Space.FAILED;
     }
-    if (!thread.admits(sizeBytes)) {
+    if (!backlog.admits(sizeBytes)) {
       if (!isWaitingInflight) {
         isWaitingInflight = true;
-        thread.awaitInflight(this);
+        backlog.await(this);
       }
-      // The bytes in flight may have drained before this tail was queued; no notice would come.
-      if (!thread.admits(sizeBytes)) {
-        return Space.PREPARING;
+      // The backlog may have drained before this tail was queued; no notice would come.
+      if (!backlog.admits(sizeBytes)) {
+        return appends.shortage() == null ? Space.PREPARING : Space.NO_SPACE;
       }
     }
     boolean mustPrepare;
@@ -211,22 +217,24 @@ public final class SegmentTail implements OpenSegment, Journaled {
         return Space.FAILED;
       }
       // Recovery writes go on: a partition needs its seal to move to a node with space.
-      if (spaceReserve.shortage() != null && attempt == NORMAL && !mayUseReserve) {
+      if ((spaceReserve.shortage() != null || appends.shortage() != null)
+          && attempt == NORMAL
+          && !mayUseReserve) {
         return Space.NO_SPACE;
       }
       lastUseNanos = System.nanoTime();
-      long needed = buffer.position() + sizeBytes;
-      if (state == State.WARM && needed <= file.allocatedBytes()) {
-        reservedPosition = Math.max(reservedPosition, needed);
-        answer = Space.READY;
-        mustPrepare = file.requestAhead(needed);
-      } else {
-        answer = file.hasNoSpace() ? Space.NO_SPACE : Space.PREPARING;
-        mustPrepare = file.request(needed);
+      if (state == State.WARM) {
+        reservedPosition = Math.max(reservedPosition, buffer.position() + sizeBytes);
+        return Space.READY;
       }
+      // A follower is not told that a segment is hot, but sees the size of its first batches.
+      isHot |= sizeBytes >= HOT_BYTES;
+      answer = hasNoSpace ? Space.NO_SPACE : Space.PREPARING;
+      mustPrepare = !isPreparationRequested;
+      isPreparationRequested = true;
     }
     if (mustPrepare) {
-      allocator.accept(this);
+      preparer.accept(this);
     }
     return answer;
   }
@@ -301,20 +309,27 @@ public final class SegmentTail implements OpenSegment, Journaled {
 
   private void take(ByteBuffer batches, long from, long baseOffset) {
     buffer.copy(batches, from, baseOffset);
-    int sizeBytes = batches.remaining();
-    thread.appended(sizeBytes);
+    backlog.addInflight(batches.remaining());
+    int recordBytesMax = appends.recordBytesMax(spec);
+    boolean isLarge;
     boolean mustQueue;
     synchronized (this) {
       buffer.publish(batches, from, baseOffset);
-      mustQueue = !isQueued;
-      isQueued = true;
+      isLarge = commits.appended(buffer.endOffset(), buffer.position(), recordBytesMax);
+      mustQueue = !commits.wantsBypass() && tryQueue();
     }
-    if (mustQueue) {
-      thread.markDirty(this);
+    if (isLarge) {
+      appends.markLarge(this);
+    } else if (mustQueue) {
+      appends.markDirty(this);
     }
-    if (sizeBytes > TailRecord.APPENDED_BYTES_MAX) {
-      thread.markLarge(this);
-    }
+  }
+
+  /// Returns whether the caller must queue this tail for a commit group. Needs the lock.
+  private boolean tryQueue() {
+    boolean wasQueued = isQueued;
+    isQueued = true;
+    return !wasQueued;
   }
 
   // Any thread.
@@ -331,7 +346,7 @@ public final class SegmentTail implements OpenSegment, Journaled {
 
   @Override
   public long durableEnd() {
-    return commits.durableOffset();
+    return commits.durable().offset();
   }
 
   @Override
@@ -345,8 +360,17 @@ public final class SegmentTail implements OpenSegment, Journaled {
   }
 
   @Override
-  public CompletionStage<?> settle() {
-    return spec.isSyncedLater() ? thread.settle() : CompletableFuture.completedFuture(null);
+  public CompletableFuture<Void> settle() {
+    if (!spec.isSyncedLater()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    boolean hasUnsyncedWrites;
+    synchronized (this) {
+      hasUnsyncedWrites = commits.hasUnsyncedWrites();
+    }
+    return hasUnsyncedWrites
+        ? CompletableFuture.allOf(appends.flush(this), appends.syncJournal())
+        : appends.syncJournal();
   }
 
   @Override
@@ -388,13 +412,13 @@ public final class SegmentTail implements OpenSegment, Journaled {
     return buffer.digestAt(offset);
   }
 
-  public synchronized SegmentEnd durable() {
+  public SegmentEnd durable() {
     return commits.durable();
   }
 
   /// Whether the journal may have a record of this segment.
   public synchronized boolean isRecorded() {
-    return wasRecorded || commits.durablePosition() > 0;
+    return wasRecorded || commits.durable().position() > 0;
   }
 
   public void listener(DurabilityListener now) {
@@ -413,191 +437,150 @@ public final class SegmentTail implements OpenSegment, Journaled {
     return index().below(upTo);
   }
 
-  public StorageFile file() {
-    StorageFile open = file.handle();
-    if (open == null) {
-      throw new IllegalStateException("segment " + spec.id() + " has no open file");
-    }
-    return open;
-  }
+  // The store thread: commit groups.
 
-  // The store thread.
-
-  /// Takes what is appended into a commit group. Returns false if there is nothing to commit.
+  /// Joins a commit group if the segment has records for it, and they fit.
   ///
-  /// @param mayDeferWrite whether the store lets a last block stay in the journal for a while
-  /// @param journaledBytesMax how many new bytes may stay there too
-  synchronized boolean beginGroup(boolean mayDeferWrite, long journaledBytesMax) {
-    if (commits.isInGroup()) {
-      throw new IllegalStateException("segment " + spec.id() + " is already in a commit group");
+  /// @return the size of those records. If it exceeds `roomBytes`, nothing has changed
+  synchronized int beginGroup(long generation, long roomBytes) {
+    int sizeBytes = state == State.CLOSED ? 0 : commits.recordBytes(buffer.position(), generation);
+    if (sizeBytes <= roomBytes) {
+      isQueued = false;
+      if (sizeBytes > 0) {
+        commits.beginGroup(buffer.end(), generation);
+      }
     }
-    isQueued = false;
-    boolean mustWrite = isWriteDue;
-    isWriteDue = false;
-    long position = buffer.position();
-    boolean isIdle =
-        position == commits.durablePosition()
-            && (!mustWrite || position == commits.writtenPosition());
-    if (state == State.CLOSED || (state != State.WAKING && isIdle)) {
-      return false;
-    }
-    commits.beginGroup(
-        buffer,
-        mayDeferWrite
-            && !mustWrite
-            && state == State.WARM
-            && fence == null
-            && !spec.isSyncedLater(),
-        journaledBytesMax);
-    return true;
+    return sizeBytes;
   }
 
-  boolean isInJournalOnly() {
-    return commits.isInJournalOnly();
+  boolean isInGroup() {
+    return commits.isInGroup();
   }
 
-  /// Makes the next group write the bytes that only the journal has. Returns whether the caller
-  /// must queue this tail.
-  synchronized boolean requestWrite() {
-    isWriteDue = true;
-    boolean mustQueue = !isQueued;
-    isQueued = true;
-    return mustQueue;
+  /// A fenced segment may not, because a sealer relies on its end.
+  boolean mayBeSyncedLater(long generation) {
+    return fence == null && commits.mayBeSyncedLater(generation);
   }
 
-  /// Whether the group may be acknowledged before it is synced. A fenced segment may not, because a
-  /// sealer relies on its end. A waking one may not, because its last block is about to be
-  /// rewritten.
-  synchronized boolean mayBeSyncedLater() {
-    return spec.isSyncedLater()
-        && fence == null
-        && state != State.WAKING
-        && commits.unsyncedRecords() < UNSYNCED_RECORDS_MAX;
+  void putRecords(ByteBuffer target, boolean isWriteAhead) {
+    commits.putRecords(target, buffer, isWriteAhead);
   }
 
-  /// See [SegmentFile#planSync].
-  synchronized boolean mustSyncApartFrom(StorageFile journal) {
-    long to = commits.isInJournalOnly() ? 0 : commits.groupPosition();
-    return file.planSync(file().flushDomain(), journal, commits.syncedInFile(), to);
-  }
-
-  int recordBytes() {
-    return commits.recordBytes();
-  }
-
-  void putRecord(ByteBuffer target) {
-    commits.putRecord(target, spec, buffer);
-  }
-
-  @Override
-  public int carriedBytesMax() {
-    return TailRecord.BYTES_MAX;
-  }
-
-  /// Holds the lock because [#cool] gives the block's memory away, and recovery would write another
-  /// segment's bytes over good records. A COLD segment carries no image: nothing writes its block,
-  /// and [#wake] may have restored only part of it.
   @Override
   public synchronized void putCarried(ByteBuffer target) {
-    long position = commits.durablePosition();
-    if (position > 0) {
-      commits.putCarried(
-          target, spec, state == State.COLD ? MemorySegment.NULL : buffer.lastBlock(position));
+    if (!(isDiscarded && commits.isDirty())) {
+      commits.putCarried(target);
     }
   }
 
-  void addWrites(GroupIo io) {
-    if (!commits.isInJournalOnly() && commits.groupPosition() != commits.writtenPosition()) {
-      buffer.addWrites(io, file(), commits.nextWritePosition(), commits.groupPosition());
-    }
-  }
-
-  /// The next full blocks that the file lacks, or null. The caller must write them.
-  synchronized @Nullable FileWrite nextEarlyWrite() {
-    long from = commits.nextEarlyPosition();
-    long to = AlignedMemory.roundDown(buffer.position(), Disk.BLOCK_BYTES);
-    if (state != State.WARM || spec.isSyncedLater() || !isQueued || from >= to) {
-      return null;
-    }
-    MemorySegment blocks = buffer.piece(from, to);
-    commits.writtenEarly(from + blocks.byteSize());
-    return new FileWrite(file(), from, blocks);
-  }
-
-  boolean needsWriteBack() {
-    return commits.needsWriteBack();
-  }
-
-  /// Adds the writes and the sync that give the file the durable bytes that only the journal has.
-  synchronized void addWriteBack(GroupIo io, StorageFile journal) {
-    long to = commits.durablePosition();
-    buffer.addWrites(io, file(), commits.nextWritePosition(), to);
-    if (file.planSync(file().flushDomain(), journal, commits.syncedInFile(), to)) {
-      io.addSync(file());
-    }
-  }
-
-  void endWriteBack() {
-    long before = commits.writtenPosition();
-    synchronized (this) {
-      commits.endWriteBack();
-      stored.extend(commits.durableOffset(), commits.durablePosition(), true);
-      file.countWrite();
-      file.becameSynced();
-    }
-    stored.cache.becameWritten(before, commits.writtenPosition());
-  }
-
-  /// Everything durable is now synced.
-  synchronized void becameSynced() {
-    commits.becameSynced();
-    file.becameSynced();
-  }
-
-  /// Publishes the group as durable and returns how many bytes it added.
+  /// Publishes the group as durable.
   ///
   /// @param isSynced false if the group is only written
-  long endGroup(boolean isSynced) {
-    long offset = commits.groupOffset();
-    long position = commits.groupPosition();
-    long writtenBefore = commits.writtenPosition();
-    long before;
-    boolean isAwake;
+  void endGroup(long generation, boolean isSynced, long nowNanos) {
+    long before = commits.durable().position();
+    long journaledBefore = commits.journaledBytes();
+    long evictableBefore = commits.evictablePosition();
+    SegmentEnd end;
     synchronized (this) {
-      before = commits.durablePosition();
-      commits.endGroup();
-      if (position > before) {
+      commits.endGroup(generation);
+      end = commits.durable();
+      if (isSynced) {
+        commits.journalSynced();
+      }
+      if (end.position() > before) {
         producerStateAtBase = null;
       }
       // Under the lock: a seal that closes the tail right after must see this end.
-      stored.extend(offset, position, !commits.isInJournalOnly());
-      if (!commits.isInJournalOnly()) {
-        file.countWrite();
-      }
-      if (isSynced) {
-        becameSynced();
-      }
-      isAwake = state == State.WAKING;
-      if (isAwake) {
-        state = State.WARM;
-        file.woken();
-      }
-      lastUseNanos = System.nanoTime();
+      stored.extend(end.offset(), end.position());
+      lastUseNanos = nowNanos;
     }
-    if (commits.writtenPosition() > writtenBefore) {
-      stored.cache.becameWritten(writtenBefore, commits.writtenPosition());
-    }
-    if (position > before) {
-      if (doubtEnd > 0 && offset >= doubtEnd) {
+    backlog.committed(end.position() - before);
+    account(journaledBefore, evictableBefore);
+    if (end.position() > before) {
+      if (doubtEnd > 0 && end.offset() >= doubtEnd) {
         doubtEnd = 0;
         onDoubtRewritten.run();
       }
-      listener.onDurable(offset);
+      listener.onDurable(end.offset());
     }
-    if (isAwake) {
-      listener.onSpace();
+  }
+
+  private void account(long journaledBefore, long evictableBefore) {
+    backlog.addJournaled(commits.journaledBytes() - journaledBefore);
+    if (commits.evictablePosition() > evictableBefore) {
+      stored.cache.becameWritten(evictableBefore, commits.evictablePosition());
     }
-    return position - before;
+  }
+
+  synchronized void journalSynced() {
+    commits.journalSynced();
+  }
+
+  // The store thread: flushes.
+
+  boolean isDirty() {
+    return !isDiscarded && commits.isDirty();
+  }
+
+  long journaledBytes() {
+    return commits.journaledBytes();
+  }
+
+  synchronized boolean wantsBypass() {
+    return commits.wantsBypass();
+  }
+
+  /// Returns null if there is nothing to bypass the journal, or a commit group must come first.
+  @Nullable Flush beginBypass(long generation, boolean mustSync) {
+    synchronized (this) {
+      if (state == State.CLOSED || !commits.wantsBypass()) {
+        return null;
+      }
+      if (commits.mayBypass(generation)) {
+        SegmentEnd end = commits.beginBypass(buffer.end());
+        boolean isSynced = mustSync || fence != null || !commits.mayBypassUnsynced(end);
+        return new Flush(this, commits.writtenPosition(), end.position(), true, isSynced);
+      }
+      if (!tryQueue()) {
+        return null;
+      }
+    }
+    appends.markDirty(this);
+    return null;
+  }
+
+  synchronized Flush beginWriteBack() {
+    long to = commits.beginWriteBack().position();
+    return new Flush(this, commits.writtenPosition(), to, false, true);
+  }
+
+  /// Puts bytes that the file lacks into a buffer.
+  void copyTo(ByteBuffer target, long from, long to) {
+    buffer.copyTo(target, from, to);
+  }
+
+  void endFlush(Flush flush) {
+    long journaledBefore = commits.journaledBytes();
+    long evictableBefore = commits.evictablePosition();
+    boolean mustQueue;
+    synchronized (this) {
+      SegmentEnd end = commits.endFlush(flush.isSynced);
+      stored.wrote(end.offset(), end.position());
+      mustQueue = flush.isBypass && tryQueue();
+    }
+    account(journaledBefore, evictableBefore);
+    if (mustQueue) {
+      appends.markDirty(this);
+    }
+  }
+
+  /// Takes the bytes of a closed segment that its file lacks out of the backlog.
+  synchronized void discard() {
+    if (!isDiscarded) {
+      isDiscarded = true;
+      backlog.addInflight(commits.durable().position() - buffer.position());
+      backlog.addJournaled(-commits.journaledBytes());
+    }
   }
 
   /// Tells the listener that a reservation may now get another answer.
@@ -613,50 +596,43 @@ public final class SegmentTail implements OpenSegment, Journaled {
     listener.onFailed(cause);
   }
 
-  // The maintenance thread.
+  // The files thread.
 
-  public synchronized State state() {
+  /// Returns the state. If that is NEW or COLD, the tail cannot be closed before [#prepared] or
+  /// [#notPrepared].
+  public synchronized State beginPreparation() {
+    isPreparing = state == State.NEW || state == State.COLD;
     return state;
   }
 
-  public synchronized long allocatedBytes() {
-    return file.allocatedBytes();
-  }
-
-  public synchronized long wantedBytes() {
-    return file.wantedBytes();
-  }
-
-  public synchronized long meanWriteBytes() {
-    return file.meanWriteBytes(commits.durablePosition());
-  }
-
-  public synchronized long lastUseNanos() {
-    return lastUseNanos;
-  }
-
-  public synchronized @Nullable StorageFile openFile() {
-    return file.handle();
-  }
-
-  public synchronized void opened(StorageFile opened) {
-    file.opened(opened);
-  }
-
-  public synchronized @Nullable StorageFile takeFile() {
-    return file.release();
-  }
-
-  public synchronized void foundNoSpace() {
-    file.foundNoSpace();
-  }
-
-  /// The file has grown, see [SegmentFile#grown]. A new segment becomes usable.
-  public synchronized void prepared(long sizeBytes, long unwrittenFrom) {
-    file.grown(sizeBytes, unwrittenFrom, commits);
-    if (state == State.NEW) {
+  public synchronized void prepared() {
+    isPreparing = false;
+    isPreparationRequested = false;
+    hasNoSpace = false;
+    if (state != State.CLOSED) {
       state = State.WARM;
     }
+    lastUseNanos = System.nanoTime();
+  }
+
+  /// The files thread will try again.
+  public synchronized void notPrepared(boolean isDiskFull) {
+    isPreparing = false;
+    hasNoSpace = isDiskFull;
+  }
+
+  /// Whether its descriptor file and its data file are durable.
+  public synchronized boolean hasFiles() {
+    return hasFiles;
+  }
+
+  public synchronized void filesCreated() {
+    hasFiles = true;
+  }
+
+  /// Whether it is expected to fill a reused file.
+  public synchronized boolean isHot() {
+    return isHot;
   }
 
   /// Whether [#endVerified] must precede [#wake].
@@ -665,16 +641,15 @@ public final class SegmentTail implements OpenSegment, Journaled {
   }
 
   /// Takes over what the verification of a resumed segment found.
-  public synchronized void endVerified(long fileBytes, long maxTimestamp) {
-    file.resumed(fileBytes, commits.durablePosition());
+  public synchronized void endVerified(long maxTimestamp) {
     buffer.resumeIndex(maxTimestamp);
   }
 
-  /// Restores the last block to memory and queues a group that journals its image.
+  /// Restores the last block to memory.
   ///
-  /// @return false if the block differs from the one that [#cool] dropped
-  public boolean wake(StorageFile opened, MemorySegment block) {
-    long durablePosition = commits.durablePosition();
+  /// @return false if the block differs from the one that was dropped
+  public boolean wake(MemorySegment block) {
+    long durablePosition = commits.durable().position();
     int sizeBytes = (int) (durablePosition % Disk.BLOCK_BYTES);
     if (sizeBytes > 0) {
       ByteBuffer bytes = block.asByteBuffer();
@@ -685,32 +660,30 @@ public final class SegmentTail implements OpenSegment, Journaled {
     }
     synchronized (this) {
       isEndUnverified = false;
-      file.opened(opened);
-      state = State.WAKING;
-      isQueued = true;
     }
-    thread.markDirty(this);
     return true;
   }
 
-  /// Gives up file and memory if nothing needs them. Returns the file to close, or null.
-  public synchronized @Nullable StorageFile cool() {
+  /// Gives up its memory if nothing needs it. Returns whether it did.
+  public synchronized boolean coolIfUnusedSince(long nanos) {
+    long position = buffer.position();
     if (state != State.WARM
-        || isQueued
-        || commits.isInGroup()
-        || file.isPreparing()
-        || !isInFile()
-        || reservedPosition > buffer.position()) {
-      return null;
+        || lastUseNanos - nanos > 0
+        || position == 0
+        || reservedPosition > position
+        || !isDurable()
+        || commits.isDirty()
+        || commits.isFlushing()) {
+      return false;
     }
-    MemorySegment image = buffer.lastBlock(commits.durablePosition());
-    lastBlockCrc = image.byteSize() == 0 ? 0 : crcOf(image.asByteBuffer());
-    StorageFile open = file.release();
+    ByteBuffer lastBlock = ByteBuffer.allocate((int) (position % Disk.BLOCK_BYTES));
+    buffer.copyTo(lastBlock, position - lastBlock.capacity(), position);
+    lastBlockCrc = crcOf(lastBlock.flip());
     state = State.COLD;
     stored.cache.clear();
     stored.becameIdle();
     buffer.forgetBoundaries();
-    return open;
+    return true;
   }
 
   private static int crcOf(ByteBuffer bytes) {
@@ -719,47 +692,57 @@ public final class SegmentTail implements OpenSegment, Journaled {
     return (int) crc.getValue();
   }
 
-  /// Blocks until everything appended is in the file and synced. The segment must be fenced.
-  public void awaitSettled() throws StoreException {
-    while (!isSettled()) {
-      awaitGroup();
+  public synchronized State state() {
+    return state;
+  }
+
+  // The maintenance thread.
+
+  private synchronized boolean isDurable() {
+    return !isAppending
+        && !commits.isInGroup()
+        && commits.durable().position() == buffer.position();
+  }
+
+  /// Blocks until everything appended is durable. The segment must be fenced.
+  ///
+  /// @throws StoreException NO_SPACE if a full disk prevents that
+  public void awaitDurable() throws StoreException {
+    while (!isDurable()) {
+      appends.throwIfStuck();
+      pause();
     }
   }
 
-  /// Blocks until everything appended is in the file and synced, and takes no appends after that.
+  /// Blocks until everything appended is durable, and takes no appends after that.
+  ///
+  /// @throws StoreException NO_SPACE if a full disk prevents that
   public void close() throws StoreException {
-    while (!tryClose()) {
-      awaitGroup();
+    while (!tryClose(true)) {
+      appends.throwIfStuck();
+      pause();
     }
   }
 
-  synchronized boolean tryClose() {
-    if (!isSettled()) {
+  /// As [#close], but on a full disk the appends that wait for space are dropped.
+  public void abandon() throws StoreException {
+    while (!tryClose(appends.shortage() == null)) {
+      appends.throwIfFailed();
+      pause();
+    }
+  }
+
+  synchronized boolean tryClose(boolean mustBeDurable) {
+    boolean isBusy = isPreparing || isAppending || commits.isInGroup();
+    if (isBusy || (mustBeDurable && state != State.CLOSED && !isDurable())) {
       return false;
     }
     state = State.CLOSED;
     return true;
   }
 
-  synchronized boolean isSettled() {
-    return !isAppending && !commits.isInGroup() && isInFile();
-  }
-
-  private boolean isInFile() {
-    return commits.isInFile(buffer.position());
-  }
-
-  private synchronized boolean lacksOnlyDeferredWork() {
-    return !commits.isInGroup() && buffer.position() == commits.durablePosition() && !isInFile();
-  }
-
-  private void awaitGroup() throws StoreException {
-    thread.throwIfFailed();
-    if (lacksOnlyDeferredWork()) {
-      Disk.awaitValue(thread.settle());
-    } else {
-      // A group takes about as long as a sync.
-      LockSupport.parkNanos(100_000);
-    }
+  /// A group takes about as long as a sync.
+  private static void pause() {
+    LockSupport.parkNanos(100_000);
   }
 }

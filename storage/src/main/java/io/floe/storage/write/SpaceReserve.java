@@ -10,47 +10,42 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Disk space that a store holds back on a file system where overwrites can need space.
+/// Disk space that a store holds back for the bytes that it has acknowledged from the journal.
 ///
-/// Allocating a file ahead of its appends guarantees nothing there. When the disk is nearly full,
-/// or a commit group finds no space, the store gives up the reserve and refuses appends. The freed
-/// space takes the appends that were already admitted, and the seals, deletions and metadata that
-/// make room. Appends resume once the reserve is back.
+/// Their data files get space only when they are flushed. When the disk is nearly full, or a write
+/// finds no space, the store gives up the reserve and refuses appends. The freed space takes the
+/// flushes, and the seals, deletions and metadata that make room. Appends resume once the reserve
+/// is back.
 ///
-/// The reserve is an open file without a name. No copy or snapshot shares its blocks, and the end
-/// of the process frees them for the next recovery.
+/// The file outlives a crash, and recovery deletes it to make room for the replay. On a file system
+/// that copies on write, a snapshot would keep its blocks. There the file has no name, and the end
+/// of the process frees it.
 ///
-/// Thread-safety: [#poll] the thread that opens the store, then the maintenance thread; the rest
-/// any thread. Source: ADR 40.
+/// Thread-safety: [#poll] one thread at a time; the rest any thread. Source: ADRs 40 and 55.
 public final class SpaceReserve {
-  /// Both files of the tail journal, at their usual size.
-  static final long SIZE_BYTES = 32L << 20;
+  /// The least size where overwrites need space: both files of a new journal.
+  static final long COPY_ON_WRITE_BYTES_MIN = 32L << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(SpaceReserve.class);
 
-  /// Below this much free space the reserve is given up.
-  private static final long FULL_BYTES = SIZE_BYTES / 2;
-
-  /// From this much free space on it is taken again, which leaves well above [#FULL_BYTES].
-  private static final long ROOM_BYTES = 2 * SIZE_BYTES;
+  /// Below this much free space, or half of a smaller reserve, the reserve is given up.
+  private static final long FULL_BYTES = 16L << 20;
 
   private final StorageIo io;
   private final Path directory;
   private final Path path;
-  private final boolean isNeeded;
-
+  private final boolean overwritesInPlace;
   private volatile @Nullable String shortage;
 
   // Guarded by this.
   private @Nullable StorageFile file;
-  private boolean isHeld;
+  private long heldBytes;
 
-  /// @param path the name that the file has while it is being allocated
   public SpaceReserve(StorageIo io, Path directory, Path path) {
     this.io = io;
     this.directory = directory;
     this.path = path;
-    this.isNeeded = !io.overwritesInPlace(directory);
+    this.overwritesInPlace = io.overwritesInPlace(directory);
   }
 
   /// Why appends are refused, or null if they are not.
@@ -58,11 +53,16 @@ public final class SpaceReserve {
     return shortage;
   }
 
-  /// Gives up or takes the reserve as the free space demands. Returns whether a shortage has ended.
-  public boolean poll() throws IOException {
-    if (!isNeeded) {
-      return false;
-    }
+  /// Whether a write of the journal never needs space.
+  boolean overwritesInPlace() {
+    return overwritesInPlace;
+  }
+
+  /// Gives up, takes or enlarges the reserve as the free space demands. Returns whether a shortage
+  /// has ended.
+  public boolean poll(long neededBytes) throws IOException {
+    long wantedBytes =
+        overwritesInPlace ? neededBytes : Math.max(neededBytes, COPY_ON_WRITE_BYTES_MIN);
     long usableBytes;
     try {
       usableBytes = io.usableBytes(directory);
@@ -70,13 +70,22 @@ public final class SpaceReserve {
       // Also for want of a descriptor. A write will report what is wrong with the disk.
       return false;
     }
-    boolean wasHeld = isHeld();
-    if (usableBytes < (wasHeld ? FULL_BYTES : ROOM_BYTES)) {
+    return adjust(wantedBytes, usableBytes);
+  }
+
+  private synchronized boolean adjust(long wantedBytes, long usableBytes) throws IOException {
+    long fullBytes = Math.min(FULL_BYTES, wantedBytes / 2);
+    long missingBytes = wantedBytes - heldBytes;
+    // Taking the reserve must leave well above what counts as full.
+    if (usableBytes < (missingBytes > 0 ? missingBytes + 2 * fullBytes : fullBytes)) {
       release(directory + " has no space left beyond a reserve");
       return false;
     }
+    if (missingBytes <= 0) {
+      return false;
+    }
     try {
-      return !wasHeld && hold(allocate());
+      allocate(wantedBytes);
     } catch (IOException e) {
       if (!FileNames.isShortage(e)) {
         throw e;
@@ -84,43 +93,6 @@ public final class SpaceReserve {
       release("cannot reserve space: " + e.getMessage());
       return false;
     }
-  }
-
-  /// A commit group found no space. Returns false if no overwrite should need any, so that the disk
-  /// is at fault.
-  boolean tryMakeRoom() {
-    if (isNeeded) {
-      release("a write to " + directory + " found no space left");
-    }
-    return isNeeded;
-  }
-
-  private synchronized boolean isHeld() {
-    return isHeld;
-  }
-
-  /// Returns null if the file system cannot allocate. Then only the thresholds apply.
-  private @Nullable StorageFile allocate() throws IOException {
-    if (Files.exists(path)) {
-      // Left by a crash. A copy may share its blocks by now.
-      io.delete(path);
-    }
-    StorageFile created = io.open(path, StorageIo.Mode.CREATE, false);
-    boolean isAllocated = false;
-    try {
-      isAllocated = io.allocate(created, 0, SIZE_BYTES);
-      return isAllocated ? created : null;
-    } finally {
-      if (!isAllocated) {
-        io.close(created);
-      }
-      io.delete(path);
-    }
-  }
-
-  private synchronized boolean hold(@Nullable StorageFile allocated) {
-    file = allocated;
-    isHeld = true;
     if (shortage == null) {
       return false;
     }
@@ -129,17 +101,50 @@ public final class SpaceReserve {
     return true;
   }
 
-  private synchronized void release(String cause) {
+  /// If the file system cannot allocate, only the thresholds apply.
+  private void allocate(long sizeBytes) throws IOException {
+    StorageFile open = file;
+    if (open == null) {
+      open = io.open(path, StorageIo.Mode.CREATE, false);
+      file = open;
+      if (!overwritesInPlace) {
+        io.delete(path);
+      }
+    }
+    var _ = io.allocate(open, heldBytes, sizeBytes);
+    heldBytes = sizeBytes;
+  }
+
+  /// A write found no space.
+  synchronized void makeRoom() {
+    release("a write to " + directory + " found no space left");
+  }
+
+  private void release(String cause) {
     if (shortage == null) {
       shortage = cause;
       LOG.atWarn()
           .addKeyValue("cause", cause)
-          .log("no disk space; rejecting appends until {} MiB are free", ROOM_BYTES >> 20);
+          .log("no disk space; rejecting appends until space is available");
     }
-    if (file != null) {
-      io.close(file);
-    }
+    free();
+  }
+
+  /// Gives the space back to the file system.
+  public synchronized void free() {
+    StorageFile open = file;
     file = null;
-    isHeld = false;
+    heldBytes = 0;
+    if (open == null) {
+      return;
+    }
+    io.close(open);
+    try {
+      if (Files.exists(path)) {
+        io.delete(path);
+      }
+    } catch (IOException e) {
+      LOG.atWarn().addKeyValue("path", path).setCause(e).log("cannot free the reserve");
+    }
   }
 }

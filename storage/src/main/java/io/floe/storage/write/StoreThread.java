@@ -2,8 +2,6 @@ package io.floe.storage.write;
 
 import io.floe.model.InlineTasks;
 import io.floe.storage.StoreException;
-import io.floe.storage.StoreStatistics;
-import io.floe.storage.format.TailJournal;
 import io.floe.storage.io.Errno;
 import io.floe.storage.io.ResubmittingTransfers;
 import io.floe.storage.io.StorageFile;
@@ -12,20 +10,23 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The only thread of a store that submits I/O. Its loop drives [GroupCommit] and [TransferQueue].
+/// The only thread of a store that submits I/O. Its loop drives the [AppendPipeline] and the
+/// [TransferQueue].
 ///
 /// Errors: interrupted and short transfers are resubmitted ([ResubmittingTransfers]), and so is a
-/// commit group's write that the [SpaceReserve] can make room for. Any other failed write of a
-/// commit group, or any failed sync, fails the store: it writes nothing more, every listener is
+/// write of the journal that the [SpaceReserve] can make room for. Any other failed write of the
+/// journal, or any failed sync, fails the store: it writes nothing more, every listener is
 /// notified, and it must be reopened.
 ///
-/// Thread-safety: [#run] is the thread; any thread may call the other non-private methods.
+/// Thread-safety: [#run] is the thread; any thread may call the other non-private methods, except
+/// where they say otherwise.
 public final class StoreThread implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreThread.class);
 
@@ -41,8 +42,6 @@ public final class StoreThread implements Runnable {
   private final StorageIo io;
   private final ResubmittingTransfers device;
   private final TransferQueue transfers;
-  private final DeferredSync deferred = new DeferredSync();
-  private final GroupCommit commit;
   private final WorkPoller poller = new WorkPoller(System::nanoTime, this::hasNewWork);
   private final ManyToOneConcurrentLinkedQueue<Runnable> tasks =
       new ManyToOneConcurrentLinkedQueue<>();
@@ -50,36 +49,30 @@ public final class StoreThread implements Runnable {
 
   private volatile boolean isParked;
   private volatile boolean isParkedIdle;
-  private volatile boolean isParkedSyncing;
   private volatile boolean isStopping;
   private volatile @Nullable StoreException failure;
+
+  /// Null during recovery.
+  private volatile @Nullable AppendPipeline pipeline;
 
   private @Nullable SpaceReserve reserve;
   private Runnable onFailure = () -> {};
   private Runnable onCleanEnd = () -> {};
 
-  public StoreThread(StorageIo io, long inflightBytesMax) {
+  public StoreThread(StorageIo io) {
     this.io = io;
     this.device = new ResubmittingTransfers(io, this::onComplete, this::shouldWaitForSpace);
     this.transfers = new TransferQueue(device, io.depth(), this::failNow);
-    this.commit = new GroupCommit(device, deferred, inflightBytesMax, this::failNow);
   }
 
-  /// Enables commit groups. Call it once, after recovery and before the first append.
+  /// Enables appends. Call it once, after recovery and before the first append.
   ///
-  /// @param writeLaterNanos see [StoreTuning]
   /// @param onCleanEnd runs when the store is closing and everything is synced
   public void adopt(
-      TailJournal journal,
-      Iterable<? extends Journaled> unsealed,
-      long writeLaterNanos,
-      SpaceReserve reserve,
-      Runnable onFailure,
-      Runnable onCleanEnd) {
+      AppendPipeline appends, SpaceReserve reserve, Runnable onFailure, Runnable onCleanEnd) {
     execute(
         () -> {
-          commit.adopt(journal, unsealed);
-          deferred.writeDelayNanos(writeLaterNanos);
+          this.pipeline = appends;
           this.reserve = reserve;
           this.onFailure = onFailure;
           this.onCleanEnd = onCleanEnd;
@@ -97,55 +90,13 @@ public final class StoreThread implements Runnable {
     }
   }
 
-  /// Queues a segment for the next group.
-  void markDirty(SegmentTail tail) {
-    commit.offer(tail);
-    // The offer must be visible before the flag is read, or both sides may sleep.
-    VarHandle.fullFence();
-    if (isParkedIdle) {
-      isParkedIdle = false;
-      io.wake();
-    }
+  /// Only the store thread may submit to it.
+  ResubmittingTransfers device() {
+    return device;
   }
 
-  /// Offers a segment's newest blocks to [EarlyWrites].
-  void markLarge(SegmentTail tail) {
-    commit.offerLarge(tail);
-    VarHandle.fullFence();
-    if (isParkedSyncing) {
-      isParkedSyncing = false;
-      io.wake();
-    }
-  }
-
-  /// See [io.floe.storage.SegmentStore#journalSmallAppends].
-  public void journalSmallAppends() {
-    deferred.journalAppends();
-  }
-
-  /// Counts appended bytes as in flight.
-  void appended(int sizeBytes) {
-    commit.appended(sizeBytes);
-  }
-
-  /// Whether so many more bytes may be in flight. A batch above the limit goes alone.
-  boolean admits(int sizeBytes) {
-    return commit.admits(sizeBytes);
-  }
-
-  /// Notifies the tail when enough of the bytes in flight have become durable.
-  void awaitInflight(SegmentTail tail) {
-    commit.awaitInflight(tail);
-  }
-
-  /// Record bytes committed since the store was opened.
-  public long committedBytes() {
-    return commit.committedBytes();
-  }
-
-  public StoreStatistics statistics() {
-    return new StoreStatistics(
-        device.writtenBytes(), commit.inflightBytes(), commit.syncDurations());
+  int depth() {
+    return io.depth();
   }
 
   public CompletableFuture<Integer> write(StorageFile file, long position, MemorySegment source) {
@@ -164,29 +115,9 @@ public final class StoreThread implements Runnable {
       TransferQueue.Kind kind, StorageFile file, long position, MemorySegment memory) {
     CompletableFuture<Integer> done = new CompletableFuture<>();
     transfers.offer(new TransferQueue.Transfer(kind, file, position, memory, done));
-    onQueued();
-    return done;
-  }
-
-  /// Durably removes a segment from the tail journal.
-  public CompletableFuture<Void> release(long segment) {
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    commit.offerRelease(segment, done);
-    onQueued();
-    return done;
-  }
-
-  /// Writes and syncs everything that was reported durable before the call.
-  public CompletableFuture<Void> settle() {
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    deferred.request(done);
-    onQueued();
-    return done;
-  }
-
-  private void onQueued() {
     wakeUp();
     rejectIfEnded();
+    return done;
   }
 
   /// Runs a task on the store thread.
@@ -202,9 +133,20 @@ public final class StoreThread implements Runnable {
     return ended;
   }
 
-  private void wakeUp() {
+  void wakeUp() {
+    // The work must be visible before the flag is read, or both sides may sleep.
     VarHandle.fullFence();
     if (isParked) {
+      isParked = false;
+      io.wake();
+    }
+  }
+
+  /// As [#wakeUp], for work that must wait for the running commit group anyway.
+  void wakeUpIfIdle() {
+    VarHandle.fullFence();
+    if (isParkedIdle) {
+      isParkedIdle = false;
       io.wake();
     }
   }
@@ -219,10 +161,15 @@ public final class StoreThread implements Runnable {
     try {
       while (!isDone()) {
         runTasks();
-        transfers.submit(io.depth() - commit.inFlight(), failure);
-        startOrContinueGroup();
-        await();
-        advanceGroup();
+        transfers.submit(failure);
+        AppendPipeline appends = pipeline;
+        if (appends != null && failure == null) {
+          appends.start(isStopping);
+        }
+        await(appends);
+        if (appends != null) {
+          advance(appends);
+        }
       }
       if (failure == null) {
         onCleanEnd.run();
@@ -230,14 +177,12 @@ public final class StoreThread implements Runnable {
       io.close();
       if (failure == null) {
         // A writer that still appends would wait for ever.
-        failure = endCause();
-        onFailure.run();
+        setFailure(endCause());
       }
     } catch (RuntimeException | Error e) {
       LOG.atError().setCause(e).log("store thread failed");
       failNow(
           new StoreException(StoreException.Category.FAILED, "the store thread failed: " + e, e));
-      failWaiters();
       if (e instanceof Error error) {
         throw error;
       }
@@ -249,12 +194,17 @@ public final class StoreThread implements Runnable {
   }
 
   private boolean isDone() {
+    AppendPipeline appends = pipeline;
     return isStopping
-        && commit.isIdle()
-        && commit.inFlight() + transfers.inFlight() == 0
+        && transfers.inFlight() == 0
         && !transfers.hasQueued()
         && tasks.isEmpty()
-        && (failure != null || !commit.hasWork(true));
+        && (appends == null
+            || !(appends.isGroupRunning() || appends.isFlushInFlight() || hasWork(appends)));
+  }
+
+  private boolean hasWork(AppendPipeline appends) {
+    return failure == null && appends.hasWork(isStopping);
   }
 
   private void runTasks() {
@@ -264,78 +214,65 @@ public final class StoreThread implements Runnable {
     }
   }
 
-  private void startOrContinueGroup() {
-    if (failure == null) {
-      if (commit.isIdle()) {
-        commit.start(isStopping);
-      }
-      commit.submit(io.depth() - transfers.inFlight());
-    } else if (commit.isIdle()) {
-      // Requests keep arriving after the failure, and each has a caller waiting.
-      failWaiters();
-    }
-  }
-
   /// Also runs the actors that a finished group woke.
-  private void advanceGroup() {
+  private static void advance(AppendPipeline appends) {
     InlineTasks inline = InlineTasks.ofThisThread();
     inline.collect();
     try {
-      commit.advance(failure != null, io.depth() - transfers.inFlight());
+      appends.advance();
     } finally {
       inline.run();
     }
   }
 
-  private void await() {
-    boolean mayStart = commit.canStart() && failure == null;
-    if (mayStart && transfers.inFlight() == 0) {
-      poller.poll(commit.lastGroupSegments());
-    }
-    if (commit.expectsEarlyWrites() && failure == null) {
-      // Hands the syncs to the kernel. Waiting for a lone one could not be interrupted.
-      device.reap(0, 1);
-      if (commit.isPhaseComplete()) {
+  private void await(@Nullable AppendPipeline appends) {
+    long waitNanos = WAIT_NANOS;
+    if (appends != null && failure == null) {
+      boolean isBesideGroups = appends.isFlushInFlight() || transfers.inFlight() > 0;
+      if (!appends.isGroupRunning() && !isBesideGroups) {
+        poller.poll(appends.lastGroupSegments());
+      } else if ((isBesideGroups || appends.expectsBypass()) && device.reap(0) > 0) {
+        // That handed the syncs to the kernel. Waiting for a lone one could not be interrupted.
         return;
       }
-      isParkedSyncing = true;
+      isParkedIdle = !appends.isGroupRunning();
+      waitNanos = appends.nanosUntilDue(WAIT_NANOS, isStopping);
     }
-    isParkedIdle = mayStart;
     isParked = true;
     boolean hasWork =
         !tasks.isEmpty()
-            || (transfers.hasQueued() && transfers.inFlight() == 0)
-            || (mayStart && commit.hasWork(isStopping))
-            || (failure == null && commit.hasEarlyWrites())
+            || (transfers.hasQueued() && transfers.hasRoom())
+            || (appends != null && hasWork(appends))
             || isDone();
-    device.reap(hasWork ? 0 : waitNanos(), commit.completionsWanted());
-    isParkedSyncing = false;
+    device.reap(hasWork ? 0 : waitNanos);
     isParked = false;
     isParkedIdle = false;
   }
 
   private boolean hasNewWork() {
-    return isStopping || !tasks.isEmpty() || transfers.hasQueued() || commit.hasWork(false);
-  }
-
-  private long waitNanos() {
-    return commit.isIdle() && failure == null ? deferred.nanosUntilDue(WAIT_NANOS) : WAIT_NANOS;
+    AppendPipeline appends = pipeline;
+    return isStopping
+        || !tasks.isEmpty()
+        || transfers.hasQueued()
+        || (appends != null && hasWork(appends));
   }
 
   private void onComplete(long operation, int result) {
-    if ((operation & GroupCommit.OPERATION_FLAG) == 0) {
+    if (operation < FlushTransfers.OPERATION_FLAG) {
       transfers.onComplete(operation, result);
     } else {
-      commit.onComplete(operation, result);
+      Objects.requireNonNull(pipeline).onComplete(operation, result);
     }
   }
 
   /// Other writers handle a full disk themselves.
   private boolean shouldWaitForSpace(long operation, long waitedNanos) {
-    return (operation & GroupCommit.OPERATION_FLAG) != 0
-        && reserve != null
-        && reserve.tryMakeRoom()
-        && waitedNanos < (isStopping ? CLOSING_SPACE_WAIT_NANOS : SPACE_WAIT_NANOS);
+    if (operation != GroupCommit.OPERATION || reserve == null || reserve.overwritesInPlace()) {
+      return false;
+    }
+    reserve.makeRoom();
+    boolean isClosing = Objects.requireNonNull(pipeline).refusesAppends();
+    return waitedNanos < (isClosing ? CLOSING_SPACE_WAIT_NANOS : SPACE_WAIT_NANOS);
   }
 
   /// Describes a failed write or sync that fails the store.
@@ -352,22 +289,21 @@ public final class StoreThread implements Runnable {
             + "; the store accepts no writes until it is reopened");
   }
 
-  private void failNow(StoreException cause) {
-    if (failure != null) {
-      return;
+  /// Store thread only.
+  void failNow(StoreException cause) {
+    if (failure == null) {
+      device.abandonWrites();
+      LOG.atError().addKeyValue("cause", cause.getMessage()).log("store failed");
+      setFailure(cause);
     }
-    failure = cause;
-    device.abandonWrites();
-    LOG.atError().addKeyValue("cause", cause.getMessage()).log("store failed");
-    onFailure.run();
-    failWaiters();
   }
 
-  private void failWaiters() {
-    StoreException cause = failure;
-    if (cause != null) {
-      commit.failReleases(cause);
-      deferred.fail(cause);
+  private void setFailure(StoreException cause) {
+    failure = cause;
+    onFailure.run();
+    AppendPipeline appends = pipeline;
+    if (appends != null) {
+      appends.fail(cause);
     }
   }
 
@@ -378,8 +314,8 @@ public final class StoreThread implements Runnable {
         : new StoreException(StoreException.Category.FAILED, "the store is closed");
   }
 
-  /// Fails what is queued if the thread has ended. Every caller that queues a request calls this,
-  /// because the thread may have drained the queues for the last time just before.
+  /// Fails what is queued if the thread has ended. Every caller that queues a transfer calls this,
+  /// because the thread may have drained the queue for the last time just before.
   private void rejectIfEnded() {
     if (ended.isDone()) {
       // Outside the lock: a callback may take locks of its own or queue more.
@@ -388,12 +324,10 @@ public final class StoreThread implements Runnable {
     }
   }
 
-  /// Synchronized because the queues allow one consumer, and the store thread is gone.
+  /// Synchronized because the queue allows one consumer, and the store thread is gone.
   private synchronized List<CompletableFuture<?>> takeQueued() {
     List<CompletableFuture<?>> queued = new ArrayList<>();
     transfers.drainQueued(queued::add);
-    commit.drainQueued(queued::add);
-    deferred.drainQueued(queued::add);
     return queued;
   }
 }

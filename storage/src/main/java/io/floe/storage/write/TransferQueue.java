@@ -37,7 +37,7 @@ final class TransferQueue {
 
   TransferQueue(ResubmittingTransfers device, int depth, Consumer<StoreException> failStore) {
     this.device = device;
-    // The other half is for commit groups: growing a file must not delay a commit.
+    // The other half is for commit groups and flushes.
     this.runningMax = Math.max(1, depth / 2);
     this.failStore = failStore;
   }
@@ -54,11 +54,14 @@ final class TransferQueue {
     return running.size();
   }
 
-  /// Submits queued transfers until `inFlightMax` of them run. A failed store serves only reads.
-  void submit(int inFlightMax, @Nullable StoreException failure) {
-    int limit = Math.min(runningMax, inFlightMax);
+  boolean hasRoom() {
+    return running.size() < runningMax;
+  }
+
+  /// Submits queued transfers while there is room. A failed store serves only reads.
+  void submit(@Nullable StoreException failure) {
     Transfer transfer;
-    while (running.size() < limit && (transfer = queued.poll()) != null) {
+    while (hasRoom() && (transfer = queued.poll()) != null) {
       if (failure != null && transfer.kind != Kind.READ) {
         transfer.done.completeExceptionally(failure);
         continue;

@@ -90,6 +90,7 @@ class RewrittenSegmentTest {
             StoreSettings.Io.FILE_CHANNEL,
             1 << 20,
             1 << 20,
+            16 << 20,
             64,
             100,
             32 << 10,

@@ -126,12 +126,11 @@ class GroupedSealsTest {
   private static SegmentStore open(Path path, StorageIo io) throws StoreException {
     StoreSettings settings =
         new StoreSettings(
-            path, StoreSettings.Io.FILE_CHANNEL, 1 << 20, 1 << 20, 64, 1024, 1 << 20, 1);
+            path, StoreSettings.Io.FILE_CHANNEL, 1 << 20, 1 << 20, 16 << 20, 64, 1024, 1 << 20, 1);
     return SegmentStores.open(settings, TUNING, () -> io);
   }
 
   private static void fill(SegmentStore store) throws InterruptedException {
-    store.journalSmallAppends();
     for (int id = 1; id <= SEGMENTS; id++) {
       TestLog log = TestLog.open(store, TestLog.spec(id));
       log.append(TestLog.batch(200, id, 1_000));

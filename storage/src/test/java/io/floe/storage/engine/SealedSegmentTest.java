@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
+import io.floe.storage.JournalFormat;
 import io.floe.storage.MemoryDirectory;
 import io.floe.storage.OpenSegment;
 import io.floe.storage.SegmentReads;
@@ -53,7 +54,15 @@ class SealedSegmentTest {
   private SegmentStore open() throws StoreException {
     StoreSettings settings =
         new StoreSettings(
-            directory, StoreSettings.Io.FILE_CHANNEL, 1 << 20, 1 << 20, 64, 1024, 1 << 20, 1);
+            directory,
+            StoreSettings.Io.FILE_CHANNEL,
+            1 << 20,
+            1 << 20,
+            16 << 20,
+            64,
+            1024,
+            1 << 20,
+            1);
     return SegmentStores.open(settings, TUNING, () -> FileChannelIo.create(16));
   }
 
@@ -344,7 +353,15 @@ class SealedSegmentTest {
   void givesAFileBackThatNobodyWantedAgain() throws Exception {
     StoreSettings settings =
         new StoreSettings(
-            directory, StoreSettings.Io.FILE_CHANNEL, 1 << 20, 1 << 20, 64, 1024, 64 << 10, 4);
+            directory,
+            StoreSettings.Io.FILE_CHANNEL,
+            1 << 20,
+            1 << 20,
+            16 << 20,
+            64,
+            1024,
+            64 << 10,
+            4);
     long poolIdleNanos = 300_000_000L;
     StoreTuning soon =
         new StoreTuning(
@@ -352,10 +369,11 @@ class SealedSegmentTest {
             30_000_000_000L,
             16,
             poolIdleNanos,
-            64 << 10,
+            8,
             1L << 30,
             1 << 20,
-            100_000_000L);
+            100_000_000L,
+            JournalFormat.WRITE_AHEAD);
     List<Path> renamed = new CopyOnWriteArrayList<>();
     StorageIo io =
         new ForwardingIo(FileChannelIo.create(16)) {

@@ -9,6 +9,7 @@ import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.ChainDigest;
 import io.floe.storage.BatchRun;
 import io.floe.storage.FenceRequest;
+import io.floe.storage.JournalEdits;
 import io.floe.storage.MemoryDirectory;
 import io.floe.storage.OpenSegment;
 import io.floe.storage.ReplicaStatus;
@@ -101,7 +102,15 @@ class SegmentCopyTest {
   private SegmentStore open(StorageIo io) throws StoreException {
     StoreSettings settings =
         new StoreSettings(
-            root(), StoreSettings.Io.FILE_CHANNEL, 1 << 20, 1 << 20, 64, 4096, 32 << 10, 2);
+            root(),
+            StoreSettings.Io.FILE_CHANNEL,
+            1 << 20,
+            1 << 20,
+            16 << 20,
+            64,
+            4096,
+            32 << 10,
+            2);
     return SegmentStores.open(settings, new StoreTuning(64 << 10, 30_000_000_000L, 32), () -> io);
   }
 
@@ -197,6 +206,7 @@ class SegmentCopyTest {
       }
     }
     if (old == Old.DAMAGED_OPEN || old == Old.DAMAGED_SEALED) {
+      JournalEdits.dropImages(root());
       flip(6_000);
       try (SegmentStore store = open()) {
         if (old == Old.DAMAGED_SEALED) {
@@ -753,8 +763,10 @@ class SegmentCopyTest {
       finish(copy);
     }
     StoreLayout layout = new StoreLayout(root());
-    StoredSegment old = new StoredSegment(ID, layout.log(ID), new TailCache(new ChunkPool(1)));
-    StoredSegment fresh = new StoredSegment(ID, layout.log(ID), new TailCache(new ChunkPool(1)));
+    StoredSegment old =
+        new StoredSegment(ID, layout.log(ID), new TailCache(new ChunkPool(1, () -> 0)));
+    StoredSegment fresh =
+        new StoredSegment(ID, layout.log(ID), new TailCache(new ChunkPool(1, () -> 0)));
     fresh.becomeSealed();
     old.delete(() -> {});
     AtomicInteger looks = new AtomicInteger();

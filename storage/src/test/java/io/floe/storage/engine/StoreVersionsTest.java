@@ -12,6 +12,7 @@ import io.floe.storage.StoreTuning;
 import io.floe.storage.TestLog;
 import io.floe.storage.format.ChecksummedFile;
 import io.floe.storage.format.ChecksummedFile.Kind;
+import io.floe.storage.format.NewSegments;
 import io.floe.storage.format.StoreLayout;
 import io.floe.storage.format.StoreMarks;
 import io.floe.storage.format.TailJournal;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -58,6 +60,7 @@ class StoreVersionsTest {
     Files.copy(layout.log(SEALED), layout.copy(COPIED));
     Files.copy(layout.footer(SEALED), layout.copied(COPIED));
     Files.write(StoreLayout.temporary(layout.footer(OPEN)), new byte[] {1});
+    Files.write(layout.newSegments(), new NewSegments(List.of()).encode());
     Files.write(layout.marks(), new StoreMarks(new TreeMap<>()).encode());
     Files.write(layout.boot(), ChecksummedFile.encode(Kind.BOOT, new byte[] {'b'}));
     Files.write(layout.checkpoint(), ChecksummedFile.encode(Kind.CHECKPOINT, new byte[0]));
@@ -76,10 +79,13 @@ class StoreVersionsTest {
           case FENCES -> layout.fences(1);
           case BOOT -> layout.boot();
           case CHECKPOINT -> layout.checkpoint();
+          case NEW_SEGMENTS -> layout.newSegments();
         };
-    setVersion(file, 2);
+    int supported = kind == Kind.META ? 2 : 1;
+    setVersion(file, supported + 1);
 
-    assertRefused(file, "format version 2, this release supports 1");
+    assertRefused(
+        file, "format version " + (supported + 1) + ", this release supports " + supported);
   }
 
   /// A sealed segment's footer is first read on demand, and a damaged one would be rebuilt.

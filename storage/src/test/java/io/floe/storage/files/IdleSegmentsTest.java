@@ -11,6 +11,8 @@ import io.floe.storage.TestLog;
 import io.floe.storage.TestLogging;
 import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.storage.write.SegmentTail;
+import io.floe.testsupport.Waits;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -63,7 +65,7 @@ class IdleSegmentsTest {
       List<TestLog> logs = new ArrayList<>();
       for (int id = 1; id <= SEGMENTS; id++) {
         TestLog log = TestLog.open(store, TestLog.spec(id));
-        // Asked for together, so that the maintenance thread makes many at once.
+        // Asked for together, so that the files thread makes many at once.
         log.segment().reserve(batch.remaining());
         logs.add(log);
       }
@@ -78,6 +80,9 @@ class IdleSegmentsTest {
       }
       long made = System.nanoTime();
       long deadlineNanos = made + 20_000_000_000L;
+      for (TestLog log : logs) {
+        Waits.eventually(() -> ((SegmentTail) log.segment()).state() == SegmentTail.State.COLD);
+      }
       while (openFiles() >= filesBefore + 20 && System.nanoTime() < deadlineNanos) {
         Thread.sleep(20);
       }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
+import io.floe.storage.JournalFormat;
 import io.floe.storage.MemoryDirectory;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
@@ -67,8 +68,25 @@ class SentFilesTest {
   private SegmentStore open() throws StoreException {
     return SegmentStores.open(
         new StoreSettings(
-            directory, StoreSettings.Io.FILE_CHANNEL, 1 << 20, 4 << 10, 16, 4096, 1 << 20, 2),
-        new StoreTuning(64 << 10, HOUR_NANOS, 16, HOUR_NANOS, 64 << 10, 1L << 30, 1 << 20, 0),
+            directory,
+            StoreSettings.Io.FILE_CHANNEL,
+            1 << 20,
+            4 << 10,
+            16 << 20,
+            16,
+            4096,
+            1 << 20,
+            2),
+        new StoreTuning(
+            64 << 10,
+            HOUR_NANOS,
+            16,
+            HOUR_NANOS,
+            8,
+            1L << 30,
+            1 << 20,
+            0,
+            JournalFormat.WRITE_AHEAD),
         () ->
             new ForwardingIo(FileChannelIo.create(16)) {
               @Override

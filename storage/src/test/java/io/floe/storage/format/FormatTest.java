@@ -12,8 +12,6 @@ import io.floe.storage.OffsetRange;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.StoreException;
 import io.floe.storage.io.StorageFile;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
@@ -65,12 +63,20 @@ class FormatTest {
 
   @Test
   void writesAStoresIdentityAsEver() throws Exception {
-    byte[] bytes = new StoreMeta(new StoreIncarnation(0x0102030405060708L)).encode();
+    byte[] bytes = new StoreMeta(new StoreIncarnation(0x0102030405060708L), false).encode();
     assertThat(bytes).isEqualTo(envelope(1, 1, "0102030405060708"));
     // One whole file literally, so that the checksum's definition is nailed down, too.
     assertThat(HexFormat.of().formatHex(bytes))
         .isEqualTo("464c4f45000100012b289707000000080102030405060708");
     assertThat(StoreMeta.decode(bytes, "x").incarnation().value()).isEqualTo(0x0102030405060708L);
+    assertThat(new StoreMeta(new StoreIncarnation(0x0102030405060708L), true).encode())
+        .isEqualTo(envelope(2, 1, "0102030405060708"));
+  }
+
+  @Test
+  void writesTheTableOfNewSegmentsAsEver() {
+    assertThat(new NewSegments(List.of(new byte[] {1, 2}, new byte[] {3})).encode())
+        .isEqualTo(envelope(1, 8, "000000020102" + "0000000103"));
   }
 
   @Test
@@ -152,22 +158,28 @@ class FormatTest {
   void writesAFrameOfTheTailJournalAsEver() {
     TailJournal journal = new TailJournal(0x77, new StorageFile[0], 0, 3, 41, 1 << 20);
     ByteBuffer payload = journal.begin(1_000);
-    MemorySegment image = Arena.ofAuto().allocate(3);
-    image.asByteBuffer().put(new byte[] {0x21, 0x22, 0x23});
-    TailRecord.put(payload, spec(), true, 100, 0, 0x0A, 110, 0x1003, 0x0B, image);
+    SegmentEnd from = new SegmentEnd(100, 0, 0x0A);
+    SegmentEnd end = new SegmentEnd(110, 0x1003, 0x0B);
+    for (TailRecord.Kind kind : List.of(TailRecord.Kind.SYNCED, TailRecord.Kind.JOURNALED)) {
+      TailRecord.putHeader(payload, kind, spec(), from, end, 3);
+      payload.put(new byte[] {0x21, 0x22, 0x23});
+    }
     TailRecord.putReleased(payload, 6);
     ByteBuffer frame = journal.seal().asByteBuffer();
-    String records =
-        "01010003" // kind, carried, bytes of the image
-            + "00000000"
-            + SPEC
+    String rest =
+        SPEC
             + "0000000000000064"
             + "0000000000000000"
             + "000000000000000a"
             + "000000000000006e"
             + "0000000000001003"
             + "000000000000000b"
-            + "212223"
+            + "212223";
+    String records =
+        "0101000300000000" // kind, flags, bytes of the image
+            + rest
+            + "0400000000000003"
+            + rest
             + "0200000000000000" // released
             + "0000000000000006";
     String header =
@@ -176,8 +188,8 @@ class FormatTest {
             + "000000000000002a" // group
             + "00000000" // block of the frame
             + "00000001" // blocks
-            + "00000074" // bytes of payload
-            + "00000001"; // first of its generation
+            + "000000d8" // bytes of payload
+            + "00000003"; // first of its generation, and not at the end of the file
     byte[] body = new byte[4096 - 8];
     byte[] head = hex(header + records);
     System.arraycopy(head, 0, body, 0, head.length);
@@ -190,9 +202,9 @@ class FormatTest {
 
   @Test
   void refusesAnotherVersionAndAnotherKind() {
-    assertThatThrownBy(() -> StoreMeta.decode(envelope(2, 1, "0102030405060708"), "store.meta"))
+    assertThatThrownBy(() -> StoreMeta.decode(envelope(3, 1, "0102030405060708"), "store.meta"))
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("store.meta: store has format version 2")
+        .hasMessageContaining("store.meta: store has format version 3")
         .extracting(e -> ((StoreException) e).category())
         .isEqualTo(StoreException.Category.UNSUPPORTED_VERSION);
     assertThatThrownBy(() -> StoreMarks.decode(envelope(1, 1, "0102030405060708"), "marks"))

@@ -41,12 +41,17 @@ class TailJournalReaderTest {
     files[0].put(position, new byte[TailJournal.BLOCK_BYTES]);
   }
 
-  private boolean isDamaged() throws StoreException {
-    return TailJournalReader.read(new StoreLayout(Path.of("store")), STORE, files).isDamaged();
+  private JournalFile file(int number) throws StoreException {
+    return new JournalFile(
+        Path.of("journal"), STORE, FILE_BYTES, (at, size) -> files[number].slice((int) at, size));
+  }
+
+  private boolean isDamaged() throws Exception {
+    return new TailJournalReader(file(0), file(1)).isDamaged();
   }
 
   @Test
-  void oneThatWasNotSyncedMayBeMissingBeforeAnother() throws StoreException {
+  void oneThatWasNotSyncedMayBeMissingBeforeAnother() throws Exception {
     write(true);
     int lost = write(false);
     write(false);
@@ -55,7 +60,7 @@ class TailJournalReaderTest {
   }
 
   @Test
-  void oneThatWasSyncedMayNot() throws StoreException {
+  void oneThatWasSyncedMayNot() throws Exception {
     write(true);
     int lost = write(true);
     write(false);
@@ -65,7 +70,7 @@ class TailJournalReaderTest {
   }
 
   @Test
-  void aLaterSyncCoversTheEarlierOnes() throws StoreException {
+  void aLaterSyncCoversTheEarlierOnes() throws Exception {
     write(true);
     int lost = write(false);
     write(false);
@@ -78,14 +83,12 @@ class TailJournalReaderTest {
   }
 
   @Test
-  void aDamagedFrameIsNotExcusedByAnIncompleteOneBehindIt() throws StoreException {
+  void aDamagedFrameIsNotExcusedByAnIncompleteOneBehindIt() throws Exception {
     write(true);
     int damaged = write(true);
     int incomplete = write(true, 3 * TailJournal.BLOCK_PAYLOAD_BYTES);
     files[0].put(damaged + 100, (byte) 1);
     lose(incomplete + TailJournal.BLOCK_BYTES);
-    assertThat(
-            TailJournalReader.read(new StoreLayout(Path.of("store")), STORE, files).isAmbiguous())
-        .isTrue();
+    assertThat(new TailJournalReader(file(0), file(1)).isAmbiguous()).isTrue();
   }
 }

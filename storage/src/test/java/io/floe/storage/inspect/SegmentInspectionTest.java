@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// What is said of files that are whole, cut, flipped, sealed, open, or nobody's.
 class SegmentInspectionTest {
   private static final StoreTuning TUNING =
-      new StoreTuning(32 << 10, 30_000_000_000L, 16).withWriteLaterNanos(0);
+      new StoreTuning(32 << 10, 30_000_000_000L, 16).withWriteBackNanos(0);
 
   @TempDir(factory = MemoryDirectory.class)
   Path directory;
@@ -226,7 +226,7 @@ class SegmentInspectionTest {
 
     Report healed = inspect(log(1));
     assertThat(healed.damages()).isEmpty();
-    assertThat(healed.notes()).singleElement().asString().contains("next start writes it again");
+    assertThat(healed.notes()).singleElement().asString().contains("next start writes them");
 
     Files.write(log(1), whole);
     Path copy = directory.resolve("copy");

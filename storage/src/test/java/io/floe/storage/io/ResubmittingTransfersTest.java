@@ -123,7 +123,7 @@ final class ResubmittingTransfersTest {
 
   private int result() {
     while (ended.results.isEmpty()) {
-      transfers.reap(1_000_000_000, 1);
+      transfers.reap(1_000_000_000);
     }
     assertThat(ended.results).containsOnlyKeys(OPERATION);
     return ended.results.values().iterator().next();

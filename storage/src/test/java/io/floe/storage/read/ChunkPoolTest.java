@@ -15,7 +15,7 @@ class ChunkPoolTest {
   /// Far into its file, where chunks are the largest.
   private static final long POSITION = 64L << 20;
 
-  private final ChunkPool pool = new ChunkPool(BUDGET_BYTES);
+  private final ChunkPool pool = new ChunkPool(BUDGET_BYTES, () -> 0);
 
   @Test
   void manySegmentsThatAreAppendedToTakeHalfOfTheBudget() {

@@ -45,7 +45,15 @@ class HeaderVisitTest {
   private SegmentStore open() throws StoreException {
     StoreSettings settings =
         new StoreSettings(
-            directory, StoreSettings.Io.FILE_CHANNEL, 1 << 20, 1 << 20, 64, 1024, 1 << 20, 1);
+            directory,
+            StoreSettings.Io.FILE_CHANNEL,
+            1 << 20,
+            1 << 20,
+            16 << 20,
+            64,
+            1024,
+            1 << 20,
+            1);
     return SegmentStores.open(settings, TUNING, () -> FileChannelIo.create(16));
   }
 

@@ -54,7 +54,15 @@ class ReadWhileWritingTest {
   /// Files are recycled, the cache holds less than one segment, and few files stay open.
   private StoreSettings settings() {
     return new StoreSettings(
-        directory, StoreSettings.Io.FILE_CHANNEL, 1 << 20, 128 << 10, 2, 1024, 512 << 10, 8);
+        directory,
+        StoreSettings.Io.FILE_CHANNEL,
+        1 << 20,
+        128 << 10,
+        16 << 20,
+        2,
+        1024,
+        512 << 10,
+        8);
   }
 
   private record Held(long segment, LogSlice slice) {}

@@ -2,7 +2,6 @@ package io.floe.storage.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThatCode;
 
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
@@ -17,7 +16,6 @@ import io.floe.storage.TestLogging;
 import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.files.OpenFileBudget;
 import io.floe.storage.format.StoreLayout;
-import io.floe.storage.io.channel.DirectOption;
 import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.storage.write.SegmentTail;
 import java.io.ByteArrayOutputStream;
@@ -60,6 +58,7 @@ class SegmentReaderTest {
             StoreSettings.Io.FILE_CHANNEL,
             1 << 20,
             tailCacheBytes,
+            16 << 20,
             64,
             16 << 10,
             64 << 20,
@@ -145,7 +144,7 @@ class SegmentReaderTest {
       long offset = 0;
       while (position + READ_BYTES < written.size()) {
         try (LogSlice slice = store.reads().read(ID, offset, BATCHES, READ_BYTES)) {
-          assertThat(slice).isInstanceOfAny(FileSlice.class, DirectSlice.class);
+          assertThat(slice).isInstanceOf(FileSlice.class);
           assertThat(slice.sizeBytes()).isBetween(READ_BYTES - batchBytes + 1, READ_BYTES);
           assertThat(bytes(slice)).isEqualTo(written(position, position + slice.sizeBytes()));
           position += slice.sizeBytes();
@@ -154,57 +153,6 @@ class SegmentReaderTest {
       }
       assertThat(position).isGreaterThan(2 * READ_BYTES);
     }
-  }
-
-  @Test
-  void onlyTheFirstLargeReadOfARangeBypassesThePageCache() throws Exception {
-    try (SegmentStore store = open(256 << 10)) {
-      assumeDirectIo(write(store).path);
-      assertThat(kindOfRead(store, 0, 100_000)).isEqualTo(FileSlice.class);
-      assertThat(kindOfRead(store, 100, READ_BYTES)).isEqualTo(DirectSlice.class);
-      assertThat(kindOfRead(store, 100, READ_BYTES)).isEqualTo(FileSlice.class);
-      assertThat(kindOfRead(store, 400, 2 * READ_BYTES)).isEqualTo(FileSlice.class);
-    }
-  }
-
-  @Test
-  void aReaderThatIsAheadDoesNotSendLaterOnesToThePageCache() throws Exception {
-    try (SegmentStore store = open(256 << 10)) {
-      assumeDirectIo(write(store).path);
-      assertThat(kindOfRead(store, 600, READ_BYTES)).isEqualTo(DirectSlice.class);
-      assertThat(kindOfRead(store, 0, READ_BYTES)).isEqualTo(DirectSlice.class);
-    }
-  }
-
-  @Test
-  void readsGoThroughThePageCacheWhileSlowReadersHoldAllDirectBuffers() throws Exception {
-    try (SegmentStore store = open(256 << 10)) {
-      TestLog log = TestLog.open(store, TestLog.spec(ID.value(), 0, false));
-      for (int i = 0; i < DirectSlice.BUFFERS + 5; i++) {
-        log.append(TestLog.batch(300_000, i, 1));
-      }
-      log.awaitDurable();
-      assumeDirectIo(((SegmentTail) log.segment()).stored().path);
-      List<LogSlice> held = new ArrayList<>();
-      for (int i = 0; i <= DirectSlice.BUFFERS; i++) {
-        held.add(store.reads().read(ID, i, i + 1, 1));
-      }
-      held.forEach(LogSlice::close);
-
-      assertThat(held.getLast()).isInstanceOf(FileSlice.class);
-      assertThat(kindOfRead(store, DirectSlice.BUFFERS + 1, 1)).isEqualTo(DirectSlice.class);
-    }
-  }
-
-  private static Class<?> kindOfRead(SegmentStore store, long offset, int bytes) throws Exception {
-    try (LogSlice slice = store.reads().read(ID, offset, BATCHES, bytes)) {
-      return slice.getClass();
-    }
-  }
-
-  private static void assumeDirectIo(Path file) {
-    assumeThatCode(() -> FileChannel.open(file, DirectOption.DIRECT).close())
-        .doesNotThrowAnyException();
   }
 
   @Test
@@ -262,7 +210,7 @@ class SegmentReaderTest {
       }
       log.awaitDurable();
       try (LogSlice slice = store.reads().read(ID, 1, 5, 1)) {
-        assertThat(slice).isInstanceOfAny(FileSlice.class, DirectSlice.class);
+        assertThat(slice).isInstanceOf(FileSlice.class);
         assertThat(slice.nextOffset()).isEqualTo(2);
       }
       StoredSegment segment = ((SegmentTail) log.segment()).stored();

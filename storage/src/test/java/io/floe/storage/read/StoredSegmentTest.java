@@ -16,7 +16,8 @@ class StoredSegmentTest {
 
   private StoredSegment segment() throws Exception {
     Path path = Files.write(directory.resolve("1.log"), new byte[10]);
-    return new StoredSegment(new SegmentId(1), path, new TailCache(new ChunkPool(1 << 20)));
+    return new StoredSegment(
+        new SegmentId(1), path, new TailCache(new ChunkPool(1 << 20, () -> 0)));
   }
 
   @Test

@@ -49,7 +49,15 @@ class TimestampLookupTest {
   private SegmentStore open() throws StoreException {
     StoreSettings settings =
         new StoreSettings(
-            directory, StoreSettings.Io.FILE_CHANNEL, 1 << 20, 32 << 10, 64, 700, 1 << 20, 1);
+            directory,
+            StoreSettings.Io.FILE_CHANNEL,
+            1 << 20,
+            32 << 10,
+            16 << 20,
+            64,
+            700,
+            1 << 20,
+            1);
     return SegmentStores.open(settings, TUNING, () -> FileChannelIo.create(16));
   }
 

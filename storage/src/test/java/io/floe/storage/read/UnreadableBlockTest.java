@@ -23,6 +23,8 @@ import io.floe.testsupport.disk.Transfer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -106,7 +108,16 @@ class UnreadableBlockTest {
   void hasTheLastBlockFromTheJournal() throws Exception {
     make();
     FaultyIo io = disk("attic-1");
-    io.add(unreadable(28_672, 1 << 20, Integer.MAX_VALUE));
+    // A disk replaces a bad sector when it is written.
+    Fault badSector = unreadable(28_672, 1 << 20, Integer.MAX_VALUE);
+    AtomicBoolean isWritten = new AtomicBoolean();
+    io.add(
+        transfer -> {
+          if (transfer.kind() == Transfer.Kind.WRITE && transfer.path().endsWith("1.log")) {
+            isWritten.set(true);
+          }
+          return isWritten.get() ? OptionalInt.empty() : badSector.resultFor(transfer);
+        });
     try (SegmentStore store = open(io)) {
       assertThat(store.recovered().getFirst().endOffset()).isEqualTo(110);
       assertThat(store.recovered().getFirst().damaged()).isEmpty();
@@ -128,7 +139,8 @@ class UnreadableBlockTest {
   @Test
   void isServedByOthersAfterTheFirstReadThatFailed() {
     StoredSegment segment =
-        new StoredSegment(ID, Path.of("/proc/self/mem"), new TailCache(new ChunkPool(1 << 20)));
+        new StoredSegment(
+            ID, Path.of("/proc/self/mem"), new TailCache(new ChunkPool(1 << 20, () -> 0)));
     assertThat(segment.pin()).isTrue();
     try (FileSlice slice = new FileSlice(segment, 4_096, 100, 1)) {
       assertThat(segment.isUnreadable(0, 1 << 20)).isFalse();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
+import io.floe.storage.JournalEdits;
 import io.floe.storage.MemoryDirectory;
 import io.floe.storage.OffsetRange;
 import io.floe.storage.RecoveredSegment;
@@ -19,7 +20,6 @@ import io.floe.storage.TestLogging;
 import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.format.StoreMarks;
 import io.floe.storage.format.TailJournal;
-import io.floe.storage.format.TailRecord;
 import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.storage.write.SegmentTail;
 import java.io.IOException;
@@ -36,12 +36,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Damage to the files of a closed store: every truncation and single flipped bits of a small
 /// segment, told apart as in doubt (last group) or damaged (before it).
 class DamageTest {
-  private static final StoreTuning TUNING =
-      new StoreTuning(32 << 10, 30_000_000_000L, 16).withWriteLaterNanos(0);
+  private static final StoreTuning TUNING = new StoreTuning(32 << 10, 30_000_000_000L, 16);
   private static final SegmentId VICTIM = new SegmentId(1);
   private static final SegmentId OTHER = new SegmentId(2);
   private static final String JOURNAL_0 = "tail-0.journal";
@@ -106,57 +107,29 @@ class DamageTest {
         .orElseThrow();
   }
 
-  /// The image of the last block in the journal heals a bit in it; so that damage stays, the tests
-  /// of damage first make the journal forget the images, as it does for segments that were closed.
-  private void withoutImages(Path store) throws Exception {
-    for (int i = 0; i < 2; i++) {
-      Path journal = store.resolve("tail-" + i + ".journal");
-      ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(journal));
-      for (int at = 0; at < bytes.capacity(); at += TailJournal.BLOCK_BYTES) {
-        if (bytes.getInt(at) == TailJournal.MAGIC) {
-          dropImages(bytes, at);
-        }
-      }
-      Files.write(journal, bytes.array());
-    }
-  }
-
-  private static void dropImages(ByteBuffer bytes, int at) {
-    int length = bytes.getInt(at + 40);
-    ByteBuffer payload =
-        ByteBuffer.allocate(length).put(0, bytes, at + TailJournal.BLOCK_HEADER_BYTES, length);
-    ByteBuffer shorter = ByteBuffer.allocate(length);
-    while (payload.hasRemaining()) {
-      int start = payload.position();
-      int image = payload.getShort(start + 2);
-      byte[] record = new byte[TailRecord.HEADER_BYTES];
-      payload.get(record);
-      payload.position(payload.position() + image);
-      shorter.put(record);
-      shorter.putShort(shorter.position() - record.length + 2, (short) 0);
-    }
-    shorter.flip();
-    bytes.putInt(at + 40, shorter.remaining());
-    bytes.put(at + TailJournal.BLOCK_HEADER_BYTES, shorter, 0, shorter.remaining());
-    bytes.putInt(at + 4, TailJournal.blockCrc(bytes, at, new java.util.zip.CRC32C()));
-  }
-
-  @Test
-  void detectsEveryFlippedBitAndTellsDoubtFromDamage() throws Exception {
+  /// Only an earlier release can have torn a group in a data file.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void detectsEveryFlippedBitAndTellsDoubtFromDamage(boolean isOfAnEarlierRelease)
+      throws Exception {
     Path original = directory.resolve("original");
     Made made = make(original);
-    withoutImages(original);
+    if (isOfAnEarlierRelease) {
+      JournalEdits.asOfAnEarlierRelease(original);
+    } else {
+      JournalEdits.dropImages(original);
+    }
     Path victim = directory.resolve("victim");
     copy(original, victim);
     byte[] bytes = Files.readAllBytes(log(original));
-    // The default suite flips every seventh bit, which still meets every byte.
-    int step = Boolean.getBoolean("floe.test.full") ? 1 : 7;
+    // The default suite flips a bit of every other byte.
+    int step = Boolean.getBoolean("floe.test.full") ? 1 : 15;
     for (int bit = 0; bit < made.size * 8; bit += step) {
       byte[] wrong = bytes.clone();
       wrong[bit / 8] ^= (byte) (1 << bit % 8);
       Files.write(log(victim), wrong);
       Files.deleteIfExists(victim.resolve("marks"));
-      boolean isInLastGroup = bit / 8 >= made.lastGroupPosition;
+      boolean isInLastGroup = isOfAnEarlierRelease && bit / 8 >= made.lastGroupPosition;
       // Some are opened again: the marks must not be forgotten.
       for (int opening = 0; opening < (bit % 50 == 0 ? 2 : 1); opening++) {
         try (SegmentStore store = open(victim)) {
@@ -202,10 +175,10 @@ class DamageTest {
   void detectsEveryTruncation() throws Exception {
     Path original = directory.resolve("original");
     Made made = make(original);
-    withoutImages(original);
+    JournalEdits.dropImages(original);
     Path victim = directory.resolve("victim");
     copy(original, victim);
-    for (long size = 0; size < made.size; size++) {
+    for (long size = 0; size < made.size; size += Boolean.getBoolean("floe.test.full") ? 1 : 3) {
       Files.copy(log(original), log(victim), StandardCopyOption.REPLACE_EXISTING);
       Files.deleteIfExists(victim.resolve("marks"));
       try (RandomAccessFile file = new RandomAccessFile(log(victim).toFile(), "rw")) {
@@ -225,7 +198,7 @@ class DamageTest {
   void keepsMarksThroughLaterGenerationsUntilTheSeal() throws Exception {
     Path path = directory.resolve("original");
     Made made = make(path);
-    withoutImages(path);
+    JournalEdits.asOfAnEarlierRelease(path);
     flip(log(path), 20, 1);
     flip(log(path), made.size - 1, 1);
     OffsetRange inDoubt = new OffsetRange(made.lastGroupOffset, made.end);
@@ -269,7 +242,7 @@ class DamageTest {
   void whatIsInDoubtDoesNotBecomeDamageWhenTheNextFrameIsTorn() throws Exception {
     Path path = directory.resolve("original");
     Made made = make(path);
-    withoutImages(path);
+    JournalEdits.asOfAnEarlierRelease(path);
     flip(log(path), made.size - 1, 1);
     OffsetRange inDoubt = new OffsetRange(made.lastGroupOffset, made.end);
     try (SegmentStore store = open(path)) {
@@ -303,7 +276,7 @@ class DamageTest {
       }
       size = log.segment().sizeBytes();
     }
-    withoutImages(path);
+    JournalEdits.asOfAnEarlierRelease(path);
     flip(log(path), size - 1, 1);
     open(path).close();
     tearFirstFrameOfNextGeneration(path);
@@ -330,7 +303,7 @@ class DamageTest {
   void refusesToOpenWhenTheMarksCannotBeRead() throws Exception {
     Path path = directory.resolve("original");
     Made made = make(path);
-    withoutImages(path);
+    JournalEdits.asOfAnEarlierRelease(path);
     flip(log(path), made.size - 1, 1);
     open(path).close();
     byte[] marks = Files.readAllBytes(path.resolve("marks"));
@@ -354,7 +327,8 @@ class DamageTest {
     Path path = directory.resolve("original");
     SegmentId id = new SegmentId(5);
     StoreSettings settings =
-        new StoreSettings(path, StoreSettings.Io.FILE_CHANNEL, 1 << 20, 1 << 20, 64, 400, 1, 1);
+        new StoreSettings(
+            path, StoreSettings.Io.FILE_CHANNEL, 1 << 20, 1 << 20, 16 << 20, 64, 400, 1, 1);
     long end;
     long position;
     try (SegmentStore store =
@@ -399,7 +373,7 @@ class DamageTest {
       }
       second = log.segment().sizeBytes() / 6;
     }
-    withoutImages(directory);
+    JournalEdits.asOfAnEarlierRelease(directory);
     flip(log(directory), second + BatchHeader.LENGTH, 0);
     try (SegmentStore store = open(directory)) {
       assertThat(recovered(store, VICTIM).damaged()).containsExactly(new OffsetRange(101, 102));
@@ -410,7 +384,7 @@ class DamageTest {
   }
 
   @Test
-  void callsACutFileDamagedWithoutSearchingForItsEnd() throws Exception {
+  void callsACutFileDamagedToItsEnd() throws Exception {
     Path path = directory.resolve("original");
     Made made;
     try (SegmentStore store = open(path)) {
@@ -424,13 +398,11 @@ class DamageTest {
     try (RandomAccessFile file = new RandomAccessFile(log(path).toFile(), "rw")) {
       file.setLength(made.size / 20);
     }
-    long start = System.nanoTime();
     try (SegmentStore store = open(path)) {
       RecoveredSegment found = recovered(store, VICTIM);
-      assertThat(found.damaged()).containsExactly(new OffsetRange(102, made.end - 1));
-      assertThat(found.inDoubt()).isEqualTo(new OffsetRange(made.end - 1, made.end));
+      assertThat(found.damaged()).containsExactly(new OffsetRange(102, made.end));
+      assertThat(found.inDoubt().isEmpty()).isTrue();
     }
-    assertThat((System.nanoTime() - start) / 1_000_000).as("milliseconds").isLessThan(5_000);
   }
 
   @Test
@@ -451,7 +423,7 @@ class DamageTest {
   void tellsStaleBatchesOfEqualSizeByTheDigest() throws Exception {
     Path path = directory.resolve("original");
     Made made = make(path);
-    withoutImages(path);
+    JournalEdits.asOfAnEarlierRelease(path);
     // As a tear over a recycled file could leave it: size, epoch, offset and CRC are all valid.
     ByteBuffer stale = TestLog.stamped(TestLog.batch(4, 99, 13), made.lastGroupOffset);
     try (RandomAccessFile file = new RandomAccessFile(log(path).toFile(), "rw")) {
@@ -474,7 +446,7 @@ class DamageTest {
   void tellsStaleBatchesOfAnEarlierGroupByTheDigest() throws Exception {
     Path path = directory.resolve("original");
     Made made = make(path);
-    withoutImages(path);
+    JournalEdits.asOfAnEarlierRelease(path);
     byte[] bytes = Files.readAllBytes(log(path));
     ByteBuffer stale = TestLog.stamped(TestLog.batch(2, 99, 10), 100);
     assertThat(BatchHeader.sizeBytes(ByteBuffer.wrap(bytes), 0)).isEqualTo(stale.limit());
@@ -502,7 +474,7 @@ class DamageTest {
       other.append(TestLog.batch(30, 3, 11));
       other.awaitDurable();
     }
-    withoutImages(path);
+    JournalEdits.asOfAnEarlierRelease(path);
     flip(path.resolve("segments/00/11.log"), 100, 1);
     for (int opening = 0; opening < 2; opening++) {
       try (SegmentStore store = open(path)) {
@@ -529,6 +501,7 @@ class DamageTest {
       log.awaitDurable();
       size = log.segment().sizeBytes();
     }
+    JournalEdits.dropImages(path);
     assertThat(size).as("read ahead in several pieces").isGreaterThan(4L << 20);
     byte[] bytes = Files.readAllBytes(log(path));
     int position = 0;

@@ -65,7 +65,7 @@ class FenceTest {
 
   private StoreSettings settings() {
     return new StoreSettings(
-        root(), StoreSettings.Io.FILE_CHANNEL, 8 << 20, 16 << 20, 64, 4096, 64 << 10, 2);
+        root(), StoreSettings.Io.FILE_CHANNEL, 8 << 20, 16 << 20, 16 << 20, 64, 4096, 64 << 10, 2);
   }
 
   private SegmentStore open(io.floe.storage.io.StorageIo io) throws StoreException {
@@ -159,7 +159,7 @@ class FenceTest {
 
   @Test
   void waitsForWhatIsInFlight() throws Exception {
-    SlowIo io = new SlowIo(".log");
+    SlowIo io = new SlowIo(".journal");
     try (SegmentStore store = open(io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
@@ -379,11 +379,10 @@ class FenceTest {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
-      // Reserved first, because the deferred write may fail the store before the append.
       assertThat(log.reserve(1_000)).isEqualTo(OpenSegment.Space.READY);
       io.add(
           Fault.failIf(
-              t -> t.kind() == Transfer.Kind.SYNC && t.path().toString().endsWith(".log"),
+              t -> t.kind() == Transfer.Kind.SYNC && t.path().toString().endsWith(".journal"),
               Errno.EIO));
       log.segment().append(TestLog.batch(10, 2, 1), 101);
       assertThat(store.fence(List.of(request(1, 1))).toCompletableFuture()).failsWithin(SOON);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
+import io.floe.storage.JournalFormat;
 import io.floe.storage.MemoryDirectory;
 import io.floe.storage.RecoveredSegment;
 import io.floe.storage.SegmentStore;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The last block of a segment holds acknowledged bytes and is written again by the next group.
+/// The last block of a segment holds acknowledged bytes and is written again by the next flush.
 /// Every way in which the power can cut off that write, and the write of the journal's frame beside
 /// it, keeps what was acknowledged: torn at each byte, and each sector old, new or destroyed.
 class LastBlockTest {
@@ -41,7 +42,7 @@ class LastBlockTest {
 
   private int openings;
 
-  /// Whether the file gets the last block only when it is full, or with each group.
+  /// Whether appends stay in the journal, or each is flushed before its record.
   private boolean isInJournal;
 
   @BeforeAll
@@ -55,7 +56,7 @@ class LastBlockTest {
     static Snapshot of(Path store, TestLog log, byte[] content) throws IOException {
       return new Snapshot(
           content,
-          Files.readAllBytes(logFile(store)),
+          Arrays.copyOf(Files.readAllBytes(logFile(store)), BLOCK),
           new byte[][] {
             Files.readAllBytes(journal(store, 0)), Files.readAllBytes(journal(store, 1))
           },
@@ -92,7 +93,7 @@ class LastBlockTest {
   private SegmentStore open() throws StoreException {
     return SegmentStores.open(
         StoreSettings.of(directory),
-        TUNING.withWriteLaterNanos(isInJournal ? 3_600_000_000_000L : 0),
+        TUNING.withFormat(isInJournal ? JournalFormat.WRITE_AHEAD : JournalFormat.ENDS),
         () -> FileChannelIo.create(16));
   }
 

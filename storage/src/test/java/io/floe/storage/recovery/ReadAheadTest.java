@@ -52,7 +52,7 @@ class ReadAheadTest {
           reads.add(transfer);
           return java.util.OptionalInt.empty();
         });
-    thread = new StoreThread(io, 1 << 20);
+    thread = new StoreThread(io);
     running = Thread.ofPlatform().start(thread);
     disk = new Disk(io, thread);
   }

@@ -188,11 +188,6 @@ class RecoverySettlesTest {
     }
 
     @Override
-    public int reap(Completion completion, long waitNanos, int wanted) {
-      return real.reap(completion, waitNanos, wanted);
-    }
-
-    @Override
     public void wake() {
       real.wake();
     }

@@ -8,6 +8,7 @@ import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.storage.FenceAnswer;
 import io.floe.storage.FenceRequest;
+import io.floe.storage.JournalEdits;
 import io.floe.storage.MemoryDirectory;
 import io.floe.storage.OffsetRange;
 import io.floe.storage.OpenSegment;
@@ -66,7 +67,15 @@ class ResumedSegmentTest {
   private SegmentStore open(long idleNanos) throws StoreException {
     StoreSettings settings =
         new StoreSettings(
-            root(), StoreSettings.Io.FILE_CHANNEL, 1 << 20, 1 << 20, 64, 700, 64 << 10, 2);
+            root(),
+            StoreSettings.Io.FILE_CHANNEL,
+            1 << 20,
+            1 << 20,
+            16 << 20,
+            64,
+            700,
+            64 << 10,
+            2);
     return SegmentStores.open(
         settings, new StoreTuning(64 << 10, idleNanos, 32), () -> FileChannelIo.create(32));
   }
@@ -213,6 +222,7 @@ class ResumedSegmentTest {
       log.append(TestLog.frame(102, batches[2], batches[3]));
       log.awaitDurable();
     }
+    JournalEdits.asOfAnEarlierRelease(root());
     flip(log(), position + 700);
     return batches;
   }
@@ -298,6 +308,7 @@ class ResumedSegmentTest {
         digests.add(store.reads().digestAt(ID, offset));
       }
     }
+    JournalEdits.asOfAnEarlierRelease(root());
     // A well formed batch of another time in the place of one of the last group.
     ByteBuffer stale = TestLog.stamped(TestLog.batch(900, 99, 5_000), 102);
     try (RandomAccessFile file = new RandomAccessFile(log().toFile(), "rw")) {
@@ -400,6 +411,7 @@ class ResumedSegmentTest {
         log.awaitDurable();
       }
     }
+    JournalEdits.asOfAnEarlierRelease(root());
     flip(log(), batches[0].remaining() + 400);
     OffsetRange damage = new OffsetRange(101, 102);
     long digest;
@@ -438,6 +450,7 @@ class ResumedSegmentTest {
         log.append(TestLog.batch(10, 1, 1));
         log.awaitDurable();
       }
+      JournalEdits.dropImages(root());
       Files.delete(root().resolve(lost));
       try (SegmentStore store = open()) {
         assertThatThrownBy(() -> TestLog.resume(store, TestLog.spec(1)))
@@ -470,6 +483,7 @@ class ResumedSegmentTest {
       log.append(TestLog.batch(5_000, 1, 1));
       log.awaitDurable();
     }
+    JournalEdits.asOfAnEarlierRelease(root());
     flip(log(), 300);
     try (SegmentStore store = open()) {
       assertThat(store.recovered().getFirst().endOffset()).isEqualTo(100);
@@ -490,6 +504,7 @@ class ResumedSegmentTest {
       log.append(TestLog.batch(5_000, 1, 1));
       log.awaitDurable();
     }
+    JournalEdits.asOfAnEarlierRelease(root());
     flip(log(), 300);
     try (SegmentStore store = open()) {
       TestLog log = TestLog.resume(store, TestLog.spec(1));

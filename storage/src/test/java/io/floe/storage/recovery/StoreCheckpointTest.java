@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
+import io.floe.storage.JournalFormat;
 import io.floe.storage.MemoryDirectory;
 import io.floe.storage.OffsetRange;
 import io.floe.storage.RecoveredSegment;
@@ -44,7 +45,15 @@ class StoreCheckpointTest {
   /// Groups of half a mebibyte, a checkpoint for each two of them.
   private static final StoreTuning TUNING =
       new StoreTuning(
-          64 << 10, 30_000_000_000L, 16, 30_000_000_000L, 64 << 10, 1 << 20, 1 << 10, 100_000_000L);
+          64 << 10,
+          30_000_000_000L,
+          16,
+          30_000_000_000L,
+          8,
+          1 << 20,
+          1 << 10,
+          100_000_000L,
+          JournalFormat.WRITE_AHEAD);
 
   @TempDir(factory = MemoryDirectory.class)
   Path directory;
@@ -197,7 +206,7 @@ class StoreCheckpointTest {
   @Test
   void damageBehindItIsFoundAtOnce() throws Exception {
     Path path = closedInGoodOrder();
-    damage(path, (BATCHES - 2L) * BATCH_BYTES + BATCH_BYTES / 2);
+    damage(path, (BATCHES - 1L) * BATCH_BYTES + BATCH_BYTES / 2);
     try (SegmentStore store = open(path)) {
       RecoveredSegment found = onlyOne(store);
       assertThat(found.damaged().isEmpty() && found.inDoubt().isEmpty()).isFalse();

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// retries, so most of these tests are in the full suite.
 class UnreadableFilesTest {
   private static final StoreTuning TUNING =
-      new StoreTuning(64 << 10, 3_600_000_000_000L, 16).withWriteLaterNanos(3_600_000_000_000L);
+      new StoreTuning(64 << 10, 3_600_000_000_000L, 16).withWriteBackNanos(3_600_000_000_000L);
   private static final SegmentId OPEN = new SegmentId(1);
   private static final SegmentId SEALED = new SegmentId(2);
 
@@ -46,7 +46,7 @@ class UnreadableFilesTest {
 
   private StoreLayout layout;
 
-  /// Leaves three records of the open segment in the frames 2 to 4 of the journal, and nowhere
+  /// Leaves three records of the open segment in the blocks 3 to 5 of the journal, and nowhere
   /// else.
   @BeforeEach
   void crash() throws Exception {
@@ -58,7 +58,6 @@ class UnreadableFilesTest {
       sealed.append(TestLog.batch(5_000, 1, 1));
       sealed.awaitDurable();
       store.seal(SEALED, 101, TestLog.TABLE).toCompletableFuture().join();
-      store.journalSmallAppends();
       TestLog log = TestLog.open(store, TestLog.spec(OPEN.value()));
       for (int i = 0; i < 3; i++) {
         log.append(TestLog.batch(100, i, 1));
@@ -113,7 +112,7 @@ class UnreadableFilesTest {
 
   @Test
   void theLastFrameIsInDoubtAndNotTakenForUnwritten() throws Exception {
-    try (SegmentStore store = open(failingReads(touches(layout.journal(1), 4)))) {
+    try (SegmentStore store = open(failingReads(touches(layout.journal(1), 5)))) {
       RecoveredSegment found = store.recovered().getFirst();
       assertThat(found.endOffset()).isEqualTo(102);
       assertThat(found.inDoubt().contains(102)).isTrue();
@@ -124,7 +123,7 @@ class UnreadableFilesTest {
   @Tag("full")
   void anErrorThatPassesLosesNothing() throws Exception {
     AtomicInteger failures = new AtomicInteger(4);
-    Predicate<Transfer> isLastFrame = touches(layout.journal(1), 4);
+    Predicate<Transfer> isLastFrame = touches(layout.journal(1), 5);
     try (SegmentStore store =
         open(failingReads(isLastFrame.and(_ -> failures.getAndDecrement() > 0)))) {
       assertIntact(store);

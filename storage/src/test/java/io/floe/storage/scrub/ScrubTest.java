@@ -75,7 +75,15 @@ class ScrubTest {
   private SegmentStore open(StorageIo io) throws StoreException {
     StoreSettings settings =
         new StoreSettings(
-            root(), StoreSettings.Io.FILE_CHANNEL, 1 << 20, 64 << 10, 64, 1_000, 64 << 10, 2);
+            root(),
+            StoreSettings.Io.FILE_CHANNEL,
+            1 << 20,
+            64 << 10,
+            16 << 20,
+            64,
+            1_000,
+            64 << 10,
+            2);
     return SegmentStores.open(settings, new StoreTuning(64 << 10, 30_000_000_000L, 32), () -> io);
   }
 
@@ -139,14 +147,15 @@ class ScrubTest {
   }
 
   private StoredSegment sealed() {
-    StoredSegment segment = new StoredSegment(ID, log(), new TailCache(new ChunkPool(1 << 20)));
+    StoredSegment segment =
+        new StoredSegment(ID, log(), new TailCache(new ChunkPool(1 << 20, () -> 0)));
     segment.becomeSealed();
     return segment;
   }
 
   private Disk disk() {
     FileChannelIo io = FileChannelIo.create(8);
-    StoreThread thread = new StoreThread(io, 1 << 20);
+    StoreThread thread = new StoreThread(io);
     Thread.ofPlatform().daemon().start(thread);
     return new Disk(io, thread);
   }

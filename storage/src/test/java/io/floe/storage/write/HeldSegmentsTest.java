@@ -28,7 +28,15 @@ class HeldSegmentsTest {
     TestLogging.quiet();
     StoreSettings settings =
         new StoreSettings(
-            directory, StoreSettings.Io.FILE_CHANNEL, 8 << 20, 16 << 20, 64, 4096, 64 << 10, 2);
+            directory,
+            StoreSettings.Io.FILE_CHANNEL,
+            8 << 20,
+            16 << 20,
+            16 << 20,
+            64,
+            4096,
+            64 << 10,
+            2);
     try (SegmentStore store = SegmentStores.open(settings)) {
       AtomicLong opening = new AtomicLong(1);
       AtomicBoolean isDone = new AtomicBoolean();

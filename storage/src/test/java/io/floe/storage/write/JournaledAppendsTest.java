@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
+import io.floe.storage.JournalFormat;
 import io.floe.storage.MemoryDirectory;
 import io.floe.storage.RecoveredSegment;
 import io.floe.storage.SegmentStore;
@@ -18,13 +19,12 @@ import io.floe.storage.format.StoreLayout;
 import io.floe.storage.format.TailJournal;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.testsupport.Waits;
 import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.PowerLoss;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -47,6 +47,8 @@ class JournaledAppendsTest {
 
   private final List<ByteBuffer> appended = new ArrayList<>();
 
+  private JournalFormat format = JournalFormat.WRITE_AHEAD;
+
   @BeforeAll
   static void quiet() {
     TestLogging.quiet();
@@ -60,18 +62,17 @@ class JournaledAppendsTest {
             StoreSettings.Io.FILE_CHANNEL,
             1 << 20,
             4 << 10,
+            16 << 20,
             64,
             512,
             1 << 20,
             0),
-        new StoreTuning(1 << 20, NEVER, 16, NEVER, 64 << 10, checkpointBytes, 1, NEVER),
+        new StoreTuning(1 << 20, NEVER, 16, NEVER, 8, checkpointBytes, 1, NEVER, format),
         () -> io);
   }
 
   private FaultyIo faulty() {
-    FaultyIo io = FaultyIo.around(FileChannelIo.create(16), directory.resolve("attic"), 1);
-    io.shareSyncs();
-    return io;
+    return FaultyIo.around(FileChannelIo.create(16), directory.resolve("attic"), 1);
   }
 
   private void append(TestLog log, int batches) throws InterruptedException {
@@ -108,23 +109,22 @@ class JournaledAppendsTest {
   }
 
   @Test
-  void theFileIsWrittenOnlyWhenItLacksAQuarterOfAMebibyte() throws Exception {
+  void theFileIsWrittenOnlyWhenTheCheckpointIsDue() throws Exception {
     try (SegmentStore store = open(faulty(), Long.MAX_VALUE)) {
-      store.journalSmallAppends();
       TestLog log = TestLog.open(store, TestLog.spec(1, 0, false));
-
-      append(log, 80);
+      append(log, 190);
       assertThat(writtenOffset(log)).isZero();
       assertReadable(store);
 
       append(log, 10);
-      assertThat(writtenOffset(log)).isEqualTo((256 << 10) / appended.getFirst().limit() + 1);
+      Waits.await().until(() -> writtenOffset(log) > 190);
       assertReadable(store);
     }
   }
 
   @Test
   void aStoreThatWasNotToldKeepsOnlyLastBlocksInTheJournal() throws Exception {
+    format = JournalFormat.ENDS;
     try (SegmentStore store = open(faulty(), Long.MAX_VALUE)) {
       TestLog log = TestLog.open(store, TestLog.spec(1, 0, false));
       append(log, 20);
@@ -132,13 +132,24 @@ class JournaledAppendsTest {
     }
   }
 
-  /// Each append takes one block of the journal, whose files have 256.
+  /// Each append takes one block of the journal, whose files have room for about 240.
   @ParameterizedTest
-  @ValueSource(ints = {1, 50, 87, 255, 257, 258, 300, 600})
-  void theyOutliveAPowerLossBeforeAndAfterASwitchOfJournalFiles(int batches) throws Exception {
+  @CsvSource({
+    "WRITE_AHEAD, 1",
+    "WRITE_AHEAD, 195",
+    "WRITE_AHEAD, 239",
+    "WRITE_AHEAD, 241",
+    "WRITE_AHEAD, 600",
+    "SMALL_APPENDS, 50",
+    "SMALL_APPENDS, 239",
+    "SMALL_APPENDS, 241",
+    "SMALL_APPENDS, 600"
+  })
+  void theyOutliveAPowerLossBeforeAndAfterASwitchOfJournalFiles(JournalFormat format, int batches)
+      throws Exception {
+    this.format = format;
     FaultyIo io = faulty();
     try (SegmentStore store = open(io, Long.MAX_VALUE)) {
-      store.journalSmallAppends();
       append(TestLog.open(store, TestLog.spec(1, 0, false)), batches);
       io.cutPower();
     }
@@ -153,7 +164,6 @@ class JournaledAppendsTest {
   void thoseOfAnIdleSegmentOutliveTheJournalFileThatHadThem() throws Exception {
     FaultyIo io = faulty();
     try (SegmentStore store = open(io, Long.MAX_VALUE)) {
-      store.journalSmallAppends();
       append(TestLog.open(store, TestLog.spec(1, 0, false)), 10);
       TestLog busy = TestLog.open(store, TestLog.spec(2, 0, false));
       for (int i = 0; i < 600; i++) {
@@ -167,14 +177,13 @@ class JournaledAppendsTest {
     assertRecovered();
   }
 
-  /// One of these counts fills a journal file, so that the deferred write begins the next one.
+  /// Around the end of a journal file.
   @ParameterizedTest
-  @ValueSource(ints = {253, 254, 255, 256, 257})
+  @ValueSource(ints = {238, 239, 240, 241})
   void theyOutliveACrashDuringTheirDeferredWrite(int batches) throws Exception {
     FaultyIo faulty = faulty();
     HeldIo io = new HeldIo(faulty);
     try (SegmentStore store = open(io, Long.MAX_VALUE)) {
-      store.journalSmallAppends();
       TestLog log = TestLog.open(store, TestLog.spec(1, 0, false));
       append(log, batches);
       long written = ((SegmentTail) log.segment()).stored().written().endPosition();
@@ -195,24 +204,12 @@ class JournaledAppendsTest {
     FaultyIo io = faulty();
     Path checkpoint = new StoreLayout(directory.resolve("store")).checkpoint();
     try (SegmentStore store = open(io, 20L * BATCH_BYTES)) {
-      store.journalSmallAppends();
       TestLog log = TestLog.open(store, TestLog.spec(1, 0, false));
-      append(log, 30);
-      while (!Files.exists(checkpoint)) {
-        Thread.sleep(10);
-      }
-      append(log, 10);
-      assertThat(writtenOffset(log)).isZero();
+      append(log, 200);
+      Waits.await().until(() -> writtenOffset(log) > 190);
+      append(log, 25);
+      Waits.await().until(() -> Files.exists(checkpoint));
       io.cutPower();
-    }
-    // A write-back that the crash cut off: the file has all but the first batch.
-    try (FileChannel file =
-        FileChannel.open(
-            new StoreLayout(directory.resolve("store")).log(ID), StandardOpenOption.WRITE)) {
-      file.position(appended.getFirst().limit());
-      for (ByteBuffer batch : appended.subList(1, appended.size())) {
-        file.write(batch.duplicate());
-      }
     }
     assertRecovered();
   }
@@ -221,7 +218,6 @@ class JournaledAppendsTest {
   void theLossOfTheirFrameIsReportedAsDamage() throws Exception {
     FaultyIo io = faulty();
     try (SegmentStore store = open(io, Long.MAX_VALUE)) {
-      store.journalSmallAppends();
       append(TestLog.open(store, TestLog.spec(1, 0, false)), 10);
       io.cutPower();
     }
@@ -247,11 +243,9 @@ class JournaledAppendsTest {
   }
 
   private void crashAfter(int batches, boolean journalsAppends, int valueBytes) throws Exception {
+    format = journalsAppends ? JournalFormat.WRITE_AHEAD : JournalFormat.ENDS;
     FaultyIo io = faulty();
     try (SegmentStore store = open(io, Long.MAX_VALUE)) {
-      if (journalsAppends) {
-        store.journalSmallAppends();
-      }
       TestLog log = TestLog.open(store, TestLog.spec(1, 0, false));
       for (int i = 0; i < batches; i++) {
         log.append(TestLog.batch(valueBytes, i, 1));

@@ -51,6 +51,7 @@ class OpenSegmentTest {
             StoreSettings.Io.FILE_CHANNEL,
             INFLIGHT_BYTES,
             1 << 20,
+            16 << 20,
             16,
             4096,
             64 << 10,
@@ -205,14 +206,12 @@ class OpenSegmentTest {
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
       SegmentTail tail = (SegmentTail) log.segment();
-      // Else the deferred write of the first batch could be taken for the group below.
-      tail.awaitSettled();
       Thread closer =
           Thread.ofPlatform()
               .name("closer")
               .unstarted(
                   () -> {
-                    while (!tail.tryClose()) {
+                    while (!tail.tryClose(true)) {
                       Thread.onSpinWait();
                     }
                   });

@@ -2,6 +2,7 @@ package io.floe.storage.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.model.SegmentId;
 import io.floe.storage.FenceRequest;
 import io.floe.storage.MemoryDirectory;
 import io.floe.storage.OpenSegment;
@@ -16,6 +17,7 @@ import io.floe.storage.io.Errno;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.testsupport.Waits;
 import io.floe.testsupport.disk.Fault;
 import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.ForwardingIo;
@@ -30,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A full disk on which overwrites need space too.
+/// A full disk, also one on which overwrites need space.
 class SpaceReserveTest {
   private static final StoreTuning TUNING = new StoreTuning(64 << 10, 3_600_000_000_000L, 16);
   private static final long PLENTY = 1L << 40;
@@ -96,7 +98,7 @@ class SpaceReserveTest {
     public void close(StorageFile file) {
       super.close(file);
       if (isReserve(file) && !isFreedSpaceTaken) {
-        freeBytes.addAndGet(SpaceReserve.SIZE_BYTES);
+        freeBytes.addAndGet(SpaceReserve.COPY_ON_WRITE_BYTES_MIN);
       }
     }
 
@@ -214,7 +216,7 @@ class SpaceReserveTest {
   @Test
   void opensWithoutRoomForTheReserveAndTakesOnlyTheWritesThatFreeSpace() throws Exception {
     CopyOnWriteIo io = new CopyOnWriteIo(faulty());
-    io.freeBytes.set(SpaceReserve.SIZE_BYTES);
+    io.freeBytes.set(SpaceReserve.COPY_ON_WRITE_BYTES_MIN);
     try (SegmentStore store = open(() -> io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       assertThat(log.reserve(100)).isEqualTo(OpenSegment.Space.NO_SPACE);
@@ -240,6 +242,60 @@ class SpaceReserveTest {
         };
     try (SegmentStore store = open(() -> io)) {
       assertThat(withOneRecord(store).reported()).isEqualTo(101);
+    }
+  }
+
+  /// The next start finds the disk full, and the records only in the journal.
+  @Test
+  void recoveryWritesAcknowledgedRecordsIntoTheSpaceOfTheReserve() throws Exception {
+    FaultyIo io = faulty();
+    try (SegmentStore store = open(() -> io)) {
+      TestLog.open(store, TestLog.spec(1)).appendOneByOne(3, 10_000);
+      io.cutPower();
+    }
+    FaultyIo full = FaultyIo.around(FileChannelIo.create(16), directory.resolve("attic2"), 1);
+    full.limitSpace(0);
+    try (SegmentStore store = open(() -> full)) {
+      assertThat(store.recovered().getFirst().endOffset()).isEqualTo(103);
+      assertThat(store.recovered().getFirst().damaged()).isEmpty();
+    }
+  }
+
+  @Test
+  void aSealWritesAcknowledgedRecordsIntoTheSpaceOfTheReserve() throws Exception {
+    FaultyIo io = faulty();
+    try (SegmentStore store = open(() -> io)) {
+      TestLog.open(store, TestLog.spec(1)).appendOneByOne(3, 10_000);
+      io.limitSpace(0);
+
+      store.seal(new SegmentId(1), 103, TestLog.TABLE).toCompletableFuture().get();
+      assertThat(store.shortage()).contains("no space left");
+    }
+  }
+
+  /// Something else takes all that the reserve frees.
+  @Test
+  void recordsStayInTheJournalAndSegmentsCanBeDeletedWhileNoFileCanGrow() throws Exception {
+    FaultyIo io = faulty();
+    try (SegmentStore store = open(() -> io)) {
+      TestLog kept = withOneRecord(store);
+      TestLog deleted = TestLog.open(store, TestLog.spec(2));
+      io.add(
+          Fault.failIf(
+              each -> each.kind() == Transfer.Kind.WRITE && each.path().toString().endsWith(".log"),
+              Errno.ENOSPC));
+      deleted.append(TestLog.batch(200_000, 1, 1));
+
+      StoreException refusal =
+          Waits.failureOf(store.seal(new SegmentId(1), 101, TestLog.TABLE), StoreException.class);
+      assertThat(refusal.category()).isEqualTo(StoreException.Category.NO_SPACE);
+      store.delete(deleted.spec().id()).toCompletableFuture().get();
+      assertThat(deleted.reported()).isEqualTo(100);
+      assertThat(store.statistics().inflightBytes()).isZero();
+      assertThat(kept.reported()).isEqualTo(101);
+    }
+    try (SegmentStore store = open(() -> FileChannelIo.create(16))) {
+      assertThat(store.recovered()).singleElement().matches(each -> each.endOffset() == 101);
     }
   }
 

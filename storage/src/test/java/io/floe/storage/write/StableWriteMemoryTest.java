@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// No memory changes while a write of it is in flight (ADR 0002).
 class StableWriteMemoryTest {
   private static final StoreTuning TUNING =
-      new StoreTuning(64 << 10, 30_000_000_000L, 32).withWriteLaterNanos(0);
+      new StoreTuning(64 << 10, 30_000_000_000L, 32).withWriteBackNanos(0);
 
   @TempDir(factory = MemoryDirectory.class)
   Path directory;

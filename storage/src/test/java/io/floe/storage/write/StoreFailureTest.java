@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.storage.FenceRequest;
+import io.floe.storage.JournalEdits;
 import io.floe.storage.MemoryDirectory;
 import io.floe.storage.OffsetRange;
 import io.floe.storage.OpenSegment;
 import io.floe.storage.RecoveredSegment;
+import io.floe.storage.SegmentSpec;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
@@ -20,6 +22,7 @@ import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.Errno;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.testsupport.Waits;
 import io.floe.testsupport.disk.Fault;
 import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.ForwardingIo;
@@ -46,11 +49,10 @@ class StoreFailureTest {
   private static final StoreTuning TUNING = new StoreTuning(64 << 10, 5_000_000L, 32);
 
   /// Neither a deferred write nor the reopening of an idle segment meets a fault first.
-  private static final StoreTuning NO_TIMERS =
-      new StoreTuning(64 << 10, 3_600_000_000_000L, 32).withWriteLaterNanos(0);
+  private static final StoreTuning NO_TIMERS = new StoreTuning(64 << 10, 3_600_000_000_000L, 32);
 
-  /// The tail journal alone is not enough for it.
-  private static final int MORE_THAN_A_BLOCK = 5_000;
+  /// Too large for a record of this journal.
+  private static final int LARGE = 20_000;
 
   @TempDir(factory = MemoryDirectory.class)
   Path directory;
@@ -70,6 +72,7 @@ class StoreFailureTest {
         StoreSettings.Io.FILE_CHANNEL,
         1 << 20,
         1 << 20,
+        16 << 20,
         openFilesMax,
         4096,
         64 << 10,
@@ -96,7 +99,7 @@ class StoreFailureTest {
                       && isLog(transfer)
                       && syncs.incrementAndGet() == 1,
               Errno.EIO));
-      log.append(TestLog.batch(MORE_THAN_A_BLOCK, 2, 1));
+      log.append(TestLog.batch(LARGE, 2, 1));
       StoreException cause = log.awaitFailure();
       assertThat(cause.category()).isEqualTo(StoreException.Category.FAILED);
       assertThat(cause).hasMessageContaining("1.log").hasMessageContaining("EIO");
@@ -121,7 +124,7 @@ class StoreFailureTest {
               isLog(transfer) && transfer.kind() == Transfer.Kind.WRITE
                   ? java.util.OptionalInt.of(0)
                   : java.util.OptionalInt.empty());
-      log.append(TestLog.batch(MORE_THAN_A_BLOCK, 2, 1));
+      log.append(TestLog.batch(LARGE, 2, 1));
       assertThat(log.awaitFailure()).hasMessageContaining("short");
       assertThat(log.reported()).isEqualTo(durable);
     }
@@ -133,7 +136,7 @@ class StoreFailureTest {
     try (SegmentStore store = SegmentStores.open(settings(16), TUNING, this::unsteady)) {
       TestLog log = TestLog.open(store, TestLog.spec(1, 0, false));
       for (int i = 0; i < 10; i++) {
-        ByteBuffer batch = TestLog.batch(3 * MORE_THAN_A_BLOCK, i, 1);
+        ByteBuffer batch = TestLog.batch(i % 2 == 0 ? LARGE : 9_000, i, 1);
         written.write(TestLog.stamped(batch, log.append(batch)).array());
         log.awaitDurable();
       }
@@ -172,7 +175,8 @@ class StoreFailureTest {
       io.limitSpace(0);
       int appended = 0;
       while (log.reserve(3_000) == OpenSegment.Space.READY) {
-        log.append(TestLog.batch(2_000, appended++, 1));
+        log.segment().append(TestLog.batch(2_000, appended++, 1), log.segment().endOffset());
+        log.awaitDurable();
         assertThat(appended).isLessThan(1_000);
       }
       assertThat(log.reserve(3_000)).isEqualTo(OpenSegment.Space.NO_SPACE);
@@ -238,28 +242,40 @@ class StoreFailureTest {
   }
 
   @Test
-  void answersARecordOfADeletionThatWasQueuedBehindTheFailure() throws Exception {
-    StoreThread thread = new StoreThread(FileChannelIo.create(8), 1 << 20);
-    Thread running = Thread.ofPlatform().start(thread);
-    thread.fail(new StoreException(StoreException.Category.FAILED, "as the test wants"));
-    while (thread.failure() == null) {
-      Thread.sleep(1);
+  void answersARequestThatComesAfterTheFailure() throws Exception {
+    FaultyIo io = faulty();
+    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> io)) {
+      SegmentSpec usual = TestLog.spec(1);
+      TestLog log =
+          TestLog.open(
+              store, new SegmentSpec(usual.id(), usual.partition(), 0, TestLog.EPOCH, false, true));
+      assertThat(log.reserve(1_000)).isEqualTo(OpenSegment.Space.READY);
+      io.cutPower();
+      log.segment().append(TestLog.batch(10, 1, 1), 0);
+      log.awaitFailure();
+
+      assertThat(log.segment().settle().toCompletableFuture()).isCompletedExceptionally();
     }
-    assertThat(thread.release(5)).failsWithin(java.time.Duration.ofSeconds(10));
-    thread.stop().join();
-    running.join();
   }
 
   @Test
   void refusesANewSegmentWithoutSpaceAndOpensItLater() throws Exception {
-    // What is left runs out in the data file, in the descriptor, or after both.
-    for (int left : new int[] {0, 4096, 16 << 10, (16 << 10) + 20}) {
+    // What is left runs out before or in the descriptor.
+    for (int left : new int[] {0, 20}) {
       FaultyIo io = faulty();
       Path place = directory.resolve("left" + left);
       StoreSettings settings =
           new StoreSettings(
-              place, StoreSettings.Io.FILE_CHANNEL, 1 << 20, 1 << 20, 16, 4096, 64 << 10, 2);
-      try (SegmentStore store = SegmentStores.open(settings, TUNING, () -> io)) {
+              place,
+              StoreSettings.Io.FILE_CHANNEL,
+              1 << 20,
+              1 << 20,
+              16 << 20,
+              16,
+              4096,
+              64 << 10,
+              2);
+      try (SegmentStore store = SegmentStores.open(settings, NO_TIMERS, () -> io)) {
         TestLog first = TestLog.open(store, TestLog.spec(1));
         first.append(TestLog.batch(10, 1, 1));
         first.awaitDurable();
@@ -267,10 +283,8 @@ class StoreFailureTest {
         TestLog log = TestLog.open(store, TestLog.spec(2));
         assertThat(log.reserve(100)).as(left + " bytes left").isEqualTo(OpenSegment.Space.NO_SPACE);
         assertThat(log.segment().endOffset()).isEqualTo(100);
-        // Others are not kept from what they have, and their work does not put off the retry.
-        first.append(TestLog.batch(10, 2, 1));
-        first.awaitDurable();
         io.heal();
+        // Other work does not put off the retry.
         long deadlineNanos = System.nanoTime() + 10_000_000_000L;
         while (log.reserve(100) != OpenSegment.Space.READY) {
           assertThat(System.nanoTime()).isLessThan(deadlineNanos);
@@ -282,7 +296,7 @@ class StoreFailureTest {
       try (SegmentStore store =
           SegmentStores.open(settings, TUNING, () -> FileChannelIo.create(32))) {
         assertThat(store.recovered()).hasSize(2).allMatch(each -> each.damaged().isEmpty());
-        assertThat(store.recovered()).extracting(RecoveredSegment::endOffset).contains(101L, 102L);
+        assertThat(store.recovered()).extracting(RecoveredSegment::endOffset).containsOnly(101L);
       }
     }
   }
@@ -328,8 +342,11 @@ class StoreFailureTest {
     try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> io)) {
       // Enough for the first of the two files.
       io.limitSpace(1 << 20);
-      assertThat(TestLog.open(store, TestLog.spec(1)).reserve(10))
-          .isEqualTo(OpenSegment.Space.NO_SPACE);
+      TestLog last = TestLog.open(store, TestLog.spec(2));
+      for (int id = 3; id < 200; id++) {
+        last = TestLog.open(store, TestLog.spec(id));
+      }
+      assertThat(last.reserve(10)).isEqualTo(OpenSegment.Space.NO_SPACE);
     }
     assertThat(journal).hasSize(TUNING.journalBytes());
     // As a process leaves it that is killed between the two.
@@ -338,6 +355,7 @@ class StoreFailureTest {
     full.limitSpace(0);
     try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> full)) {
       full.heal();
+      Waits.eventually(() -> store.shortage() == null);
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
@@ -353,6 +371,7 @@ class StoreFailureTest {
       log.awaitDurable();
     }
     // Damage that is marked.
+    JournalEdits.dropImages(directory.resolve("store"));
     Files.delete(directory.resolve("store/segments/00/1.log"));
     FaultyIo full = FaultyIo.around(FileChannelIo.create(32), directory.resolve("attic2"), 1);
     try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> full)) {
@@ -376,47 +395,10 @@ class StoreFailureTest {
   }
 
   @Test
-  void aFullDiskIsNotFilledWithZerosAheadOfAppends() throws Exception {
-    FaultyIo io = faulty();
-    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> io)) {
-      TestLog log = TestLog.open(store, TestLog.spec(1));
-      int appended = 0;
-      for (; log.segment().sizeBytes() < 100_000; appended++) {
-        log.append(TestLog.batch(2_000, appended, 1));
-      }
-      log.awaitDurable();
-      // Less than the next step of the file.
-      io.limitSpace(40 << 10);
-      while (log.reserve(3_000) == OpenSegment.Space.READY) {
-        log.append(TestLog.batch(2_000, appended++, 1));
-        assertThat(appended).isLessThan(1_000);
-      }
-      log.awaitDurable();
-      assertThat(Files.size(directory.resolve("store/segments/00/1.log")))
-          .isLessThan(log.segment().sizeBytes() + 3_000 + Disk.BLOCK_BYTES);
-    }
-  }
-
-  /// Small steps are written together, and their failure is noticed later.
-  @Test
-  void aSmallFileUsesTheSpaceThatIsLessThanItsNextStep() throws Exception {
-    FaultyIo io = faulty();
-    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> io)) {
-      TestLog log = TestLog.open(store, TestLog.spec(1));
-      log.append(TestLog.batch(10, 0, 1));
-      log.awaitDurable();
-      // The file has 16 KiB, and would double.
-      io.limitSpace(12 << 10);
-      assertThat(log.reserve(20 << 10)).isEqualTo(OpenSegment.Space.READY);
-      assertThat(directory.resolve("store/segments/00/1.log")).hasSize(24 << 10);
-    }
-  }
-
-  @Test
   void pooledFilesGiveWayToAppendsAndToTheNextOpening() throws Exception {
     FaultyIo io = faulty();
     Path pool = directory.resolve("store/pool");
-    try (SegmentStore store = SegmentStores.open(settings(16), TUNING, () -> io)) {
+    try (SegmentStore store = SegmentStores.open(settings(16), NO_TIMERS, () -> io)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
@@ -428,6 +410,7 @@ class StoreFailureTest {
       assertThat(pool.toFile().list()).hasSize(1);
     }
     // Damage that has to be marked.
+    JournalEdits.dropImages(directory.resolve("store"));
     Files.delete(directory.resolve("store/segments/00/1.log"));
     FaultyIo full = FaultyIo.around(FileChannelIo.create(32), directory.resolve("attic2"), 1);
     full.limitSpace(0);
@@ -468,7 +451,7 @@ class StoreFailureTest {
         SegmentStores.open(settings(16), TUNING, refusingNames(pool, null, refusals))) {
       fillPool(store, 2);
       TestLog log = TestLog.open(store, TestLog.spec(5, 0, true));
-      log.append(TestLog.batch(MORE_THAN_A_BLOCK, 1, 1));
+      log.append(TestLog.batch(LARGE, 1, 1));
       log.awaitDurable();
     }
     assertThat(refusals).hasNonPositiveValue();

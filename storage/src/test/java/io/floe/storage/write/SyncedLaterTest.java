@@ -496,9 +496,6 @@ class SyncedLaterTest {
               FileChannelIo.create(64), root.resolve("attic" + round), random.nextLong());
       io.bootId("boot " + boot);
       io.reorderCompletions(random.nextBoolean());
-      if (random.nextBoolean()) {
-        io.shareSyncs();
-      }
       SegmentStore store = open(root.resolve("store"), io);
       check(store);
       for (RecoveredSegment found : store.recovered()) {

@@ -58,6 +58,7 @@ class UnsyncedSliceTest {
             StoreSettings.Io.FILE_CHANNEL,
             8 << 20,
             cacheBytes,
+            16 << 20,
             16,
             4096,
             64 << 10,

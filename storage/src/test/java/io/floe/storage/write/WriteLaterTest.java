@@ -16,8 +16,9 @@ import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.format.TailJournal;
 import io.floe.storage.io.Errno;
 import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.storage.read.StoredSegment;
+import io.floe.testsupport.Waits;
 import io.floe.testsupport.disk.FaultyIo;
-import io.floe.testsupport.disk.Transfer;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Small appends cost the write of one journal, however many segments they go to; the files get
-/// their last blocks a moment later.
+/// them later.
 class WriteLaterTest {
   private static final StoreTuning TUNING = new StoreTuning(1 << 20, 30_000_000_000L, 16);
   private static final SegmentId ID = new SegmentId(1);
@@ -37,7 +38,6 @@ class WriteLaterTest {
   @TempDir(factory = MemoryDirectory.class)
   Path directory;
 
-  private final AtomicInteger writes = new AtomicInteger();
   private final AtomicBoolean isJournalFailing = new AtomicBoolean();
 
   @BeforeAll
@@ -49,10 +49,6 @@ class WriteLaterTest {
     FaultyIo io = FaultyIo.around(FileChannelIo.create(16), directory.resolve("attic"), 1);
     io.add(
         transfer -> {
-          if (transfer.kind() == Transfer.Kind.WRITE
-              && transfer.path().toString().endsWith(".log")) {
-            writes.incrementAndGet();
-          }
           if (isJournalFailing.get() && transfer.path().toString().endsWith(".journal")) {
             return OptionalInt.of(Errno.EIO);
           }
@@ -60,7 +56,7 @@ class WriteLaterTest {
         });
     return SegmentStores.open(
         StoreSettings.of(directory.resolve("store")),
-        TUNING.withWriteLaterNanos(writeLaterNanos),
+        TUNING.withWriteBackNanos(writeLaterNanos),
         () -> io);
   }
 
@@ -72,33 +68,12 @@ class WriteLaterTest {
   }
 
   @Test
-  void theFileIsNotWrittenWhileTheJournalHoldsTheLastBlock() throws Exception {
-    try (SegmentStore store = open(3_600_000_000_000L)) {
-      TestLog log = TestLog.open(store, TestLog.spec(1));
-      log.append(TestLog.batch(10, 99, 1));
-      log.awaitDurable();
-      int before = writes.get();
-      appendTen(log);
-      assertThat(writes).hasValue(before);
-      // What does not fit into the block takes it along.
-      log.append(TestLog.batch(5_000, 1, 1));
-      log.awaitDurable();
-      assertThat(writes).hasValueGreaterThan(before);
-    }
-  }
-
-  @Test
   void theFileGetsItSoonWhenNothingMoreComes() throws Exception {
     try (SegmentStore store = open(20_000_000L)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       appendTen(log);
-      SegmentTail tail = (SegmentTail) log.segment();
-      long deadline = System.nanoTime() + 10_000_000_000L;
-      while (!tail.isSettled() && System.nanoTime() - deadline < 0) {
-        Thread.sleep(5);
-      }
-      assertThat(tail.isSettled()).isTrue();
-      assertThat(tail.stored().written().endOffset()).isEqualTo(log.segment().endOffset());
+      StoredSegment stored = ((SegmentTail) log.segment()).stored();
+      Waits.await().until(() -> stored.written().endOffset() == log.segment().endOffset());
     }
   }
 

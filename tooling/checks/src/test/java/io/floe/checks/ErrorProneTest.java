@@ -100,8 +100,7 @@ final class ErrorProneTest {
   void checksOnlyNullnessInCheckedSources(@TempDir Path module) throws IOException {
     plantMistakes(module);
     // What `git hash-object` prints for the planted file.
-    CheckedSources planted =
-        new CheckedSources(Set.of("8af001699a7df85c482c0ef557fbfaabbf6fe049"));
+    CheckedSources planted = new CheckedSources(Set.of("8af001699a7df85c482c0ef557fbfaabbf6fe049"));
 
     assertThat(findings(module, THIS_CLASS_PATH, THIS_RELEASE, planted))
         .singleElement()

@@ -44,6 +44,7 @@ public enum FeatureLevel {
           + " configuration take effect, also on existing topics.",
       "A damaged replica no longer blocks a partition that has no spare node.",
       "Small replication messages to the same node are sent together.",
+      "The store's journal is a write-ahead log, and store.meta has format version 2.",
       "Replication can be throttled, and a quota can limit request time.");
 
   /// The highest level that this release supports.

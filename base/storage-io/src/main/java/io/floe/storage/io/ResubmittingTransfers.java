@@ -116,14 +116,15 @@ public final class ResubmittingTransfers {
     begin(Kind.SYNC, file, 0, MemorySegment.NULL, operation);
   }
 
-  /// As [StorageIo#reap(StorageIo.Completion, long, int)], but may return early without a
-  /// completion when an operation was resubmitted.
-  public void reap(long waitNanos, int enough) {
-    io.reap(onAttempt, waitNanos, enough);
+  /// As [StorageIo#reap], but may return early without a completion when an operation was
+  /// resubmitted.
+  public int reap(long waitNanos) {
+    int attempts = io.reap(onAttempt, waitNanos);
     if (pauseNanos > 0) {
       LockSupport.parkNanos(this, pauseNanos);
       pauseNanos = 0;
     }
+    return attempts;
   }
 
   /// The bytes of the writes that have ended. Any thread may call it.

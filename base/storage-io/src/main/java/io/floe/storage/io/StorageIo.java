@@ -11,8 +11,7 @@ import java.nio.file.Path;
 /// caller's number and [#reap] hands back (number, result) in the order in which the operations
 /// ended, which may differ from the order of submission. **Nothing orders two operations in
 /// flight**: a sync covers exactly the writes whose completion was reaped before the sync was
-/// submitted. That is the group commit: many writes in flight, all reaped, then one sync for each
-/// touched file.
+/// submitted.
 ///
 /// Names are synchronous: [#open], [#rename], [#delete] and [#syncDirectory] block and belong to
 /// start-up and background work. They are here so that a fault-injecting implementation can lose a
@@ -100,20 +99,10 @@ public interface StorageIo extends AutoCloseable {
   /// @return how many were handed over
   int reap(Completion completion, long waitNanos);
 
-  /// As [#reap(Completion, long)], for a caller who can do nothing before several operations ended:
-  /// waking it for each would cost more than the operations. May hand over fewer all the same.
+  /// Gives a file blocks for the bytes in [from, to) without writing them; they read as zeros.
+  /// Blocks, as the operations on names do.
   ///
-  /// @param enough how many completions are worth ending the wait for, at least 1; no more than are
-  ///   in flight
-  default int reap(Completion completion, long waitNanos, int enough) {
-    return reap(completion, waitNanos);
-  }
-
-  /// Gives a file blocks for the bytes in [from, to) without writing them; they read as zeros. The
-  /// first write to such a block is durable only by a sync of this file, whatever its
-  /// [StorageFile#flushDomain()] says. Blocks, as the operations on names do.
-  ///
-  /// @return false when the filesystem cannot do it: the caller writes zeros
+  /// @return false when the filesystem cannot do it
   /// @throws IOException also when there is no room
   default boolean allocate(StorageFile file, long from, long to) throws IOException {
     return false;

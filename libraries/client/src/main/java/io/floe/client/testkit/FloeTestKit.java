@@ -58,6 +58,7 @@ public final class FloeTestKit implements AutoCloseable {
   private static final String SMALL =
       """
       floe.store.tail-cache-bytes = 16MiB
+      floe.store.write-back-bytes = 16MiB
       floe.store.hot-file-bytes = 1MiB
       floe.store.pool-files-max = 0
       floe.groups.partitions = 1

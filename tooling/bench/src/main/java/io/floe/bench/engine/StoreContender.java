@@ -50,6 +50,7 @@ final class StoreContender implements Contender {
             io,
             defaults.inflightBytesMax(),
             defaults.tailCacheBytes(),
+            defaults.writeBackBytes(),
             defaults.openFilesMax(),
             defaults.indexIntervalBytes(),
             defaults.hotFileBytes(),

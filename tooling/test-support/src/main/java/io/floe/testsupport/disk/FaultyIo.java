@@ -58,8 +58,6 @@ import org.jspecify.annotations.Nullable;
 /// Ownership: closes the real one. Keeps a copy of each unsynced write in memory, and hides files
 /// that lost their name in the attic until the loss of the name is durable.
 public final class FaultyIo implements StorageIo {
-  private static final String SHARED = "shared";
-
   private final StorageIo real;
   private final RandomGenerator random;
   private final OwnerThread owner = new OwnerThread();
@@ -78,7 +76,6 @@ public final class FaultyIo implements StorageIo {
   private long delayMaxNanos;
   private boolean isReordering;
   private boolean isPowerOff;
-  private boolean isSyncShared;
   private int inFlight;
   private long flights;
 
@@ -91,7 +88,7 @@ public final class FaultyIo implements StorageIo {
       FaultyFile file,
       long operation,
       TrackedFile.@Nullable Pending write,
-      @Nullable Map<TrackedFile, List<TrackedFile.Pending>> coveredBySync) {}
+      @Nullable List<TrackedFile.Pending> coveredBySync) {}
 
   /// An operation that has ended and is held back until its time.
   private record Ended(Flight flight, int result, long dueNanos) {}
@@ -153,14 +150,6 @@ public final class FaultyIo implements StorageIo {
   public void reorderCompletions(boolean isOn) {
     synchronized (lock) {
       isReordering = isOn;
-    }
-  }
-
-  /// Makes files that are opened from now on one [StorageFile#flushDomain()]: a sync of one covers
-  /// the reaped writes of all others too, up to the size that the file's own syncs made durable.
-  public void shareSyncs() {
-    synchronized (lock) {
-      isSyncShared = true;
     }
   }
 
@@ -295,8 +284,7 @@ public final class FaultyIo implements StorageIo {
       if (isNew) {
         names.created(name);
       }
-      var file =
-          new FaultyFile(this, path, opened, names.tracked(name), isSyncShared ? SHARED : null);
+      var file = new FaultyFile(this, path, opened, names.tracked(name));
       files.add(file);
       return file;
     }
@@ -401,7 +389,7 @@ public final class FaultyIo implements StorageIo {
         end(new Flight(own, operation, null, null), -Errno.EIO);
         return;
       }
-      var flight = new Flight(own, operation, null, coveredNow(own));
+      var flight = new Flight(own, operation, null, own.tracked.coveredNow());
       int allowed = allowed(Transfer.Kind.SYNC, own, 0, MemorySegment.NULL);
       if (allowed < 0) {
         end(flight, allowed);
@@ -409,17 +397,6 @@ public final class FaultyIo implements StorageIo {
         real.sync(own.real, fly(flight));
       }
     }
-  }
-
-  private Map<TrackedFile, List<TrackedFile.Pending>> coveredNow(FaultyFile file) {
-    Map<TrackedFile, List<TrackedFile.Pending>> covered = new HashMap<>();
-    if (file.flushDomain() != null) {
-      for (TrackedFile other : names.all()) {
-        covered.put(other, other.coveredByFlush());
-      }
-    }
-    covered.put(file.tracked, file.tracked.coveredNow());
-    return covered;
   }
 
   private static void putBeyondSync(List<TrackedFile.Pending> writes) {
@@ -575,9 +552,9 @@ public final class FaultyIo implements StorageIo {
     }
     if (flight.coveredBySync != null) {
       if (one.result == 0) {
-        flight.coveredBySync.forEach(TrackedFile::settle);
+        flight.file.tracked.settle(flight.coveredBySync);
       } else {
-        flight.coveredBySync.values().forEach(FaultyIo::putBeyondSync);
+        putBeyondSync(flight.coveredBySync);
       }
     }
     return one.result;

@@ -1,7 +1,6 @@
 package io.floe.storage.io.channel;
 
 import io.floe.storage.io.OpenFile;
-import io.floe.storage.io.uring.DirectRules;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
@@ -10,12 +9,12 @@ final class ChannelFile extends OpenFile {
   final FileChannel channel;
 
   ChannelFile(FileChannelIo owner, Path path, FileChannel channel) {
-    super(owner, path, false, 1, null);
+    super(owner, path, false, 1);
     this.channel = channel;
   }
 
-  ChannelFile(FileChannelIo owner, Path path, FileChannel channel, DirectRules rules) {
-    super(owner, path, true, rules.alignmentBytes(), rules.flushDomain());
+  ChannelFile(FileChannelIo owner, Path path, FileChannel channel, int alignmentBytes) {
+    super(owner, path, true, alignmentBytes);
     this.channel = channel;
   }
 }

@@ -1,12 +1,12 @@
 package io.floe.storage.io.channel;
 
+import io.floe.storage.io.DirectAlignment;
 import io.floe.storage.io.Errno;
 import io.floe.storage.io.FileNames;
 import io.floe.storage.io.OwnerThread;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.TransferRules;
-import io.floe.storage.io.uring.DirectRules;
 import io.floe.storage.io.uring.Fallocate;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,7 +45,7 @@ public final class FileChannelIo implements StorageIo {
   private static final int WORKERS = 4;
 
   private final int depth;
-  private final DirectRules.Cache directRules = new DirectRules.Cache();
+  private final DirectAlignment directAlignment = new DirectAlignment();
   private final OwnerThread owner = new OwnerThread();
   private final Set<ChannelFile> files = ConcurrentHashMap.newKeySet();
 
@@ -125,12 +126,12 @@ public final class FileChannelIo implements StorageIo {
       }
       throw e;
     }
-    DirectRules rules = directRules.find(path);
-    if (rules == null) {
+    OptionalInt alignment = directAlignment.of(path);
+    if (alignment.isEmpty()) {
       channel.close();
       return null;
     }
-    return new ChannelFile(this, path, channel, rules);
+    return new ChannelFile(this, path, channel, alignment.getAsInt());
   }
 
   private static Set<OpenOption> options(Mode mode) {

@@ -80,13 +80,6 @@ final class Abi {
   static final int EFD_CLOEXEC = 0x80000;
   static final int POLLIN = 1;
 
-  // fcntl.h, sys/stat.h: struct statx
-  static final int AT_FDCWD = -100;
-  static final int STATX_DIOALIGN = 0x2000;
-  static final long STATX_BYTES = 256;
-  static final long STX_MASK = 0;
-  static final long STX_DIO_OFFSET_ALIGN = 156;
-
   private Abi() {}
 
   /// Whether the numbers above hold here: 64-bit Linux on a little-endian processor that we know.

@@ -15,7 +15,6 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 
 /// The few functions of the C library that the JDK does not offer. Failures are negative error
 /// numbers.
@@ -50,19 +49,6 @@ final class LibC {
       handle("read", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG));
   private static final MethodHandle WRITE =
       handle("write", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG));
-
-  /// Null where the C library is older than the kernel's function.
-  private static final @Nullable MethodHandle STATX =
-      LINKER
-          .defaultLookup()
-          .find("statx")
-          .map(
-              symbol ->
-                  LINKER.downcallHandle(
-                      symbol,
-                      FunctionDescriptor.of(
-                          JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, ADDRESS)))
-          .orElse(null);
 
   /// The encoding that the JDK itself uses for names of files.
   private static final Charset NAMES =
@@ -142,22 +128,6 @@ final class LibC {
           return -errno;
         }
       }
-    } catch (Throwable e) {
-      throw unexpected(e);
-    }
-  }
-
-  /// Source: statx(2). Fills the answer with what the mask asks for and the kernel knows.
-  ///
-  /// @return whether there is an answer
-  static boolean statx(Path path, int mask, MemorySegment answer) {
-    MethodHandle statx = STATX;
-    if (statx == null) {
-      return false;
-    }
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment name = arena.allocateFrom(path.toString(), NAMES);
-      return (int) statx.invokeExact(Abi.AT_FDCWD, name, 0, mask, answer) == 0;
     } catch (Throwable e) {
       throw unexpected(e);
     }

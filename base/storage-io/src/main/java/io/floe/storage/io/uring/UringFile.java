@@ -8,12 +8,12 @@ final class UringFile extends OpenFile {
   final int descriptor;
 
   UringFile(UringIo owner, Path path, int descriptor) {
-    super(owner, path, false, 1, null);
+    super(owner, path, false, 1);
     this.descriptor = descriptor;
   }
 
-  UringFile(UringIo owner, Path path, int descriptor, DirectRules rules) {
-    super(owner, path, true, rules.alignmentBytes(), rules.flushDomain());
+  UringFile(UringIo owner, Path path, int descriptor, int alignmentBytes) {
+    super(owner, path, true, alignmentBytes);
     this.descriptor = descriptor;
   }
 }

@@ -1,5 +1,6 @@
 package io.floe.storage.io.uring;
 
+import io.floe.storage.io.DirectAlignment;
 import io.floe.storage.io.Errno;
 import io.floe.storage.io.FileNames;
 import io.floe.storage.io.OwnerThread;
@@ -14,6 +15,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
@@ -50,7 +52,7 @@ public final class UringIo implements StorageIo {
   private final int depth;
   private final OwnerThread owner = new OwnerThread();
   private final Set<UringFile> files = ConcurrentHashMap.newKeySet();
-  private final DirectRules.Cache directRules = new DirectRules.Cache();
+  private final DirectAlignment directAlignment = new DirectAlignment();
   private final Ring ring;
   private final WakeSignal wake;
 
@@ -104,7 +106,7 @@ public final class UringIo implements StorageIo {
         if (attempt == PROBE_ATTEMPTS) {
           throw new UringUnavailableException("a trial operation on io_uring did not complete");
         }
-        trial.enter(PROBE_WAIT_NANOS, 1);
+        trial.enter(PROBE_WAIT_NANOS);
       }
     } catch (IllegalStateException e) {
       throw new UringUnavailableException(String.valueOf(e.getMessage()), e);
@@ -171,18 +173,18 @@ public final class UringIo implements StorageIo {
     if (descriptor < 0) {
       throw failure(path, descriptor);
     }
-    DirectRules rules;
+    OptionalInt alignment;
     try {
-      rules = directRules.find(path);
+      alignment = directAlignment.of(path);
     } catch (IOException | RuntimeException e) {
       LibC.close(descriptor);
       throw e;
     }
-    if (rules == null) {
+    if (alignment.isEmpty()) {
       LibC.close(descriptor);
       return null;
     }
-    return new UringFile(this, path, descriptor, rules);
+    return new UringFile(this, path, descriptor, alignment.getAsInt());
   }
 
   private static int flags(Mode mode) {
@@ -279,11 +281,6 @@ public final class UringIo implements StorageIo {
 
   @Override
   public int reap(Completion completion, long waitNanos) {
-    return reap(completion, waitNanos, 1);
-  }
-
-  @Override
-  public int reap(Completion completion, long waitNanos, int enough) {
     begin();
     if (loneSync != NO_SLOT && waitNanos > 0) {
       int slot = loneSync;
@@ -294,12 +291,12 @@ public final class UringIo implements StorageIo {
     }
     pushLoneSync();
     if (waitNanos <= 0) {
-      while (ring.enter(0, 0) == -Errno.EINTR) {
+      while (ring.enter(0) == -Errno.EINTR) {
         Thread.onSpinWait();
       }
       return handOver(completion);
     }
-    int handedOver = await(completion, waitNanos, enough);
+    int handedOver = await(completion, waitNanos);
     if (isWoken) {
       isWoken = false;
       wake.lower();
@@ -307,13 +304,13 @@ public final class UringIo implements StorageIo {
     return handedOver;
   }
 
-  private int await(Completion completion, long waitNanos, int enough) {
+  private int await(Completion completion, long waitNanos) {
     long startNanos = System.nanoTime();
     while (true) {
       armWake();
       long remainingNanos = waitNanos - (System.nanoTime() - startNanos);
       boolean mayWait = !isWoken && !ring.hasNext() && remainingNanos > 0;
-      int outcome = ring.enter(mayWait ? remainingNanos : 0, enough);
+      int outcome = ring.enter(mayWait ? remainingNanos : 0);
       int handedOver = handOver(completion);
       if (handedOver > 0 || isWoken || remainingNanos <= 0) {
         return handedOver;

@@ -62,10 +62,7 @@ final class AbiTest {
           Map.entry("GETEVENTS_ARG_TS", "offsetof(struct io_uring_getevents_arg, ts)"),
           Map.entry("TIMESPEC_BYTES", "sizeof(struct __kernel_timespec)"),
           Map.entry("TIMESPEC_SEC", "offsetof(struct __kernel_timespec, tv_sec)"),
-          Map.entry("TIMESPEC_NSEC", "offsetof(struct __kernel_timespec, tv_nsec)"),
-          Map.entry("STATX_BYTES", "sizeof(struct statx)"),
-          Map.entry("STX_MASK", "offsetof(struct statx, stx_mask)"),
-          Map.entry("STX_DIO_OFFSET_ALIGN", "offsetof(struct statx, stx_dio_offset_align)"));
+          Map.entry("TIMESPEC_NSEC", "offsetof(struct __kernel_timespec, tv_nsec)"));
 
   private static final String HEADERS =
       """

@@ -1,4 +1,4 @@
-package io.floe.storage.write;
+package io.floe.storage.format;
 
 /// A batch boundary in a segment.
 ///

@@ -1,0 +1,104 @@
+package io.floe.storage.files;
+
+import io.floe.model.SegmentId;
+import io.floe.storage.StoreException;
+import io.floe.storage.format.NewSegments;
+import io.floe.storage.format.StoreLayout;
+import io.floe.storage.write.Disk;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// The descriptors of segments without files, in memory and in the file of [NewSegments].
+///
+/// A segment must be known outside the journal before its first acknowledgement. Otherwise a
+/// damaged journal could hide it, and the store would report it as absent.
+///
+/// Thread-safety: any thread; changes block.
+public final class NewSegmentTable implements MaintenanceThread.Duty {
+  /// Every addition writes the whole file.
+  private static final int SIZE_BYTES_MAX = 4 << 20;
+
+  private static final long PRUNE_NANOS = 5_000_000_000L;
+
+  private final StoreLayout layout;
+  private final Disk disk;
+  private final Map<SegmentId, byte[]> descriptors = new ConcurrentHashMap<>();
+
+  /// The segments that the file may have.
+  private final Set<SegmentId> saved = new HashSet<>();
+
+  private long savedNanos = System.nanoTime();
+
+  public NewSegmentTable(StoreLayout layout, Disk disk) {
+    this.layout = layout;
+    this.disk = disk;
+  }
+
+  /// The bytes of a descriptor file, or null. Does not block.
+  public byte @Nullable [] descriptor(SegmentId id) {
+    return descriptors.get(id);
+  }
+
+  /// Makes descriptors durable. Returns false if the table has no room for them.
+  synchronized boolean tryAdd(Map<SegmentId, byte[]> added) throws StoreException {
+    if (sizeBytes(descriptors) + sizeBytes(added) > SIZE_BYTES_MAX) {
+      return false;
+    }
+    Map<SegmentId, byte[]> all = new TreeMap<>(descriptors);
+    all.putAll(added);
+    save(all);
+    descriptors.putAll(added);
+    return true;
+  }
+
+  private static long sizeBytes(Map<SegmentId, byte[]> table) {
+    return table.values().stream().mapToLong(each -> each.length).sum();
+  }
+
+  /// The segment has a descriptor file now, or needs none. The table's file keeps it for a while.
+  public void remove(SegmentId id) {
+    descriptors.remove(id);
+  }
+
+  /// Whether recovery might find the segment in the file.
+  public synchronized boolean isSaved(SegmentId id) {
+    return saved.contains(id);
+  }
+
+  /// Takes the removed segments out of the file. A full disk may keep them there.
+  public synchronized void prune() throws StoreException {
+    try {
+      if (saved.size() > descriptors.size()) {
+        save(new TreeMap<>(descriptors));
+      }
+    } catch (StoreException e) {
+      if (e.category() != StoreException.Category.NO_SPACE) {
+        throw e;
+      }
+    }
+  }
+
+  private void save(Map<SegmentId, byte[]> all) throws StoreException {
+    savedNanos = System.nanoTime();
+    saved.addAll(all.keySet());
+    if (all.isEmpty()) {
+      disk.delete(layout.newSegments());
+    } else {
+      disk.replace(layout.newSegments(), new NewSegments(List.copyOf(all.values())).encode());
+    }
+    disk.syncDirectory(layout.directory());
+    saved.retainAll(all.keySet());
+  }
+
+  @Override
+  public synchronized void poll() throws StoreException {
+    if (System.nanoTime() - savedNanos > PRUNE_NANOS) {
+      prune();
+    }
+  }
+}

@@ -1,0 +1,183 @@
+package io.floe.storage.write;
+
+import io.floe.storage.StoreException;
+import io.floe.storage.io.AlignedMemory;
+import io.floe.storage.io.Errno;
+import io.floe.storage.io.ResubmittingTransfers;
+import io.floe.storage.io.StorageFile;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Submits the writes and the sync of each [Flush].
+///
+/// The bytes are copied into buffers of whole blocks. A writer keeps appending to its last block,
+/// and memory must not change during a direct write: btrfs and disks with integrity metadata
+/// compute a checksum first and transfer afterwards.
+///
+/// Errors: a write without space ends the attempt with [Flush#shortage]. Any other failure fails
+/// the store.
+///
+/// Thread-safety: the store thread.
+final class FlushTransfers {
+  /// Set in the number of every operation that is submitted here.
+  static final long OPERATION_FLAG = 1L << 61;
+
+  private static final int SMALL_BUFFER_BYTES = 64 << 10;
+  private static final int LARGE_BUFFER_BYTES = 1 << 20;
+
+  /// A sync of the journal waits for the writes that the disk has in hand.
+  private static final int WRITE_BACK_BYTES_MAX = 2 * Disk.PIECE_BYTES;
+
+  /// @param buffer null for a sync
+  private record Operation(
+      Flush flush, long position, int sizeBytes, @Nullable ByteBuffer buffer) {}
+
+  /// Buffers of one size, allocated on demand up to a limit.
+  private static final class Buffers {
+    private final int sizeBytes;
+    private final ArrayDeque<ByteBuffer> free = new ArrayDeque<>();
+    private int unallocated;
+
+    Buffers(int sizeBytes, long totalBytes) {
+      this.sizeBytes = sizeBytes;
+      this.unallocated = (int) Math.max(1, totalBytes / sizeBytes);
+    }
+
+    @Nullable ByteBuffer take() {
+      if (free.isEmpty() && unallocated > 0) {
+        unallocated--;
+        return AlignedMemory.allocate(Arena.ofAuto(), sizeBytes).asByteBuffer();
+      }
+      return free.pollLast();
+    }
+  }
+
+  private final ResubmittingTransfers device;
+  private final int inFlightMax;
+  private final Consumer<StoreException> failStore;
+  private final Buffers small;
+  private final Buffers large;
+  private final ArrayDeque<Flush> bypasses = new ArrayDeque<>();
+  private final ArrayDeque<Flush> writeBacks = new ArrayDeque<>();
+  private final ArrayDeque<Flush> toSync = new ArrayDeque<>();
+  private final ArrayDeque<Flush> ended = new ArrayDeque<>();
+  private final Long2ObjectHashMap<Operation> running = new Long2ObjectHashMap<>();
+  private long count;
+  private long writeBackBytes;
+
+  /// @param bufferBytes about the most memory to allocate
+  FlushTransfers(
+      ResubmittingTransfers device,
+      int inFlightMax,
+      long bufferBytes,
+      Consumer<StoreException> failStore) {
+    this.device = device;
+    this.inFlightMax = inFlightMax;
+    this.failStore = failStore;
+    small = new Buffers(SMALL_BUFFER_BYTES, bufferBytes / 4);
+    large = new Buffers(LARGE_BUFFER_BYTES, bufferBytes / 4 * 3);
+  }
+
+  /// Begins an attempt of a flush whose file is open.
+  void add(Flush flush) {
+    flush.submittedPosition = flush.from;
+    if (flush.sizeBytes() == 0) {
+      toSync.add(flush);
+    } else {
+      (flush.isBypass ? bypasses : writeBacks).add(flush);
+    }
+  }
+
+  int inFlight() {
+    return running.size();
+  }
+
+  /// The next flush whose attempt has ended, or null.
+  @Nullable Flush pollEnded() {
+    return ended.poll();
+  }
+
+  void submit() {
+    while (running.size() < inFlightMax && !toSync.isEmpty()) {
+      Flush flush = toSync.remove();
+      device.sync(Objects.requireNonNull(flush.file), begin(new Operation(flush, 0, 0, null)));
+    }
+    while (tryWrite(bypasses, LARGE_BUFFER_BYTES)) {
+      // Acknowledgements wait for these.
+    }
+    while (writeBackBytes < WRITE_BACK_BYTES_MAX && tryWrite(writeBacks, Disk.PIECE_BYTES)) {
+      // These take what is left.
+    }
+  }
+
+  private boolean tryWrite(ArrayDeque<Flush> queue, int sizeBytesMax) {
+    Flush flush = queue.peek();
+    if (flush == null || running.size() == inFlightMax) {
+      return false;
+    }
+    long from = flush.submittedPosition;
+    long to = Math.min(flush.to, from + sizeBytesMax);
+    int sizeBytes = (int) AlignedMemory.roundUp(to - from, Disk.BLOCK_BYTES);
+    ByteBuffer buffer = buffersFor(sizeBytes).take();
+    if (buffer == null) {
+      return false;
+    }
+    MemorySegment blocks = MemorySegment.ofBuffer(buffer.clear()).asSlice(0, sizeBytes);
+    flush.tail.copyTo(buffer, from, to);
+    blocks.asSlice(to - from).fill((byte) 0);
+    flush.submittedPosition = to;
+    flush.writesInFlight++;
+    if (to == flush.to) {
+      queue.remove();
+    }
+    if (!flush.isBypass) {
+      writeBackBytes += sizeBytes;
+    }
+    long operation = begin(new Operation(flush, from, sizeBytes, buffer));
+    device.write(Objects.requireNonNull(flush.file), from, blocks, operation);
+    return true;
+  }
+
+  private Buffers buffersFor(int sizeBytes) {
+    return sizeBytes <= SMALL_BUFFER_BYTES ? small : large;
+  }
+
+  private long begin(Operation operation) {
+    long number = OPERATION_FLAG | count++;
+    running.put(number, operation);
+    return number;
+  }
+
+  void onComplete(long number, int result) {
+    Operation operation = running.remove(number);
+    Flush flush = operation.flush;
+    StorageFile file = Objects.requireNonNull(flush.file);
+    if (operation.buffer == null) {
+      if (result < 0) {
+        failStore.accept(StoreThread.fatal("sync", file, 0, result));
+      }
+      ended.add(flush);
+      return;
+    }
+    buffersFor(operation.sizeBytes).free.add(operation.buffer);
+    if (!flush.isBypass) {
+      writeBackBytes -= operation.sizeBytes;
+    }
+    if (result == -Errno.ENOSPC || result == -Errno.EDQUOT) {
+      flush.shortage = Disk.failed("write", file.path(), result);
+      flush.submittedPosition = flush.to;
+      (flush.isBypass ? bypasses : writeBacks).remove(flush);
+    } else if (result != operation.sizeBytes) {
+      failStore.accept(StoreThread.fatal("write", file, operation.position, result));
+    }
+    if (--flush.writesInFlight == 0 && flush.submittedPosition == flush.to) {
+      (flush.isSynced && flush.shortage == null ? toSync : ended).add(flush);
+    }
+  }
+}

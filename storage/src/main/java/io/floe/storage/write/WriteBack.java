@@ -1,0 +1,345 @@
+package io.floe.storage.write;
+
+import io.floe.storage.format.TailJournal;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.concurrent.CompletableFuture;
+import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
+
+/// Decides when each data file is flushed, and knows which generations of the journal the files
+/// still depend on. No commit group waits for it, except when the journal is full.
+///
+/// Large appends, and segments that a caller waits for, are flushed at once. The other dirty
+/// segments form a queue, and the oldest are flushed when
+///
+/// - their records lie almost a whole journal file behind, so that the other file is free by the
+///   time that the active one is full (the *checkpoint*);
+/// - the journaled bytes near their limit; or
+/// - they have been dirty for [StoreTuning#writeBackNanos()].
+///
+/// Thread-safety: the first group of methods any thread; the rest the store thread. Source: ADR 55,
+/// and `Journal.tla`.
+final class WriteBack {
+  /// A segment with this many journaled bytes gains nothing from waiting for more.
+  private static final int SEGMENT_BYTES_MAX = 1 << 20;
+
+  /// The queue is flushed in rounds of up to this size, whose syncs share the file system's work.
+  private static final int ROUND_SEGMENTS = 64;
+
+  private static final int ROUND_BYTES = 4 << 20;
+
+  /// When a segment became dirty.
+  private record Since(long generation, long journalBytes, long nanos) {}
+
+  private final TailJournal journal;
+  private final Backlog backlog;
+  private final Flushes flushes;
+  private final long writeBackNanos;
+  private final ManyToOneConcurrentLinkedQueue<SegmentTail> offered =
+      new ManyToOneConcurrentLinkedQueue<>();
+
+  /// Segments with bytes that no running flush will sync, oldest first.
+  private final SequencedMap<SegmentTail, Since> dirty = new LinkedHashMap<>();
+
+  /// Those of them that acknowledged unsynced writes of their file, and when the first one began.
+  private final SequencedMap<SegmentTail, Long> unsynced = new LinkedHashMap<>();
+
+  private final SequencedSet<SegmentTail> toBypass = new LinkedHashSet<>();
+  private final SequencedSet<SegmentTail> toWriteBack = new LinkedHashSet<>();
+
+  /// The callers who wait for each segment's next flush.
+  private final Map<SegmentTail, List<CompletableFuture<Void>>> waiters = new HashMap<>();
+
+  /// Segments to forget as soon as their flush has ended.
+  private final Map<SegmentTail, CompletableFuture<Void>> leaving = new HashMap<>();
+
+  /// Flushes that no acknowledgement waits for.
+  private int writeBacks;
+
+  private long writeBackBytes;
+
+  /// Commit groups wait until this generation is free.
+  private long hurriedGeneration = -1;
+
+  private boolean isDraining;
+  private volatile int checkpointSegments;
+
+  WriteBack(TailJournal journal, Backlog backlog, Flushes flushes, long writeBackNanos) {
+    this.journal = journal;
+    this.backlog = backlog;
+    this.flushes = flushes;
+    this.writeBackNanos = writeBackNanos;
+  }
+
+  // Any thread.
+
+  /// Notes a segment whose new bytes bypass the journal.
+  void offer(SegmentTail tail) {
+    offered.offer(tail);
+  }
+
+  /// How many segments were dirty when the size of the journal last forced a flush.
+  int checkpointSegments() {
+    return checkpointSegments;
+  }
+
+  // The store thread.
+
+  /// A commit group has ended with records of the segment.
+  void committed(SegmentTail tail, long nowNanos) {
+    if (tail.isDirty()) {
+      markDirty(tail, nowNanos);
+    }
+    queueIfWanted(tail);
+  }
+
+  private void markDirty(SegmentTail tail, long nowNanos) {
+    if (!dirty.containsKey(tail)) {
+      dirty.put(tail, new Since(journal.generation(), journal.writtenBytes(), nowNanos));
+    }
+  }
+
+  private void queueIfWanted(SegmentTail tail) {
+    if (tail.wantsBypass()) {
+      toBypass.add(tail);
+    }
+    if (tail.journaledBytes() >= SEGMENT_BYTES_MAX
+        || (!waiters.isEmpty() && waiters.containsKey(tail))) {
+      toWriteBack.add(tail);
+    }
+  }
+
+  /// Completes `done` when everything of the segment that is durable now is synced in its file.
+  void flush(SegmentTail tail, CompletableFuture<Void> done) {
+    waiters.computeIfAbsent(tail, _ -> new ArrayList<>()).add(done);
+    toWriteBack.add(tail);
+  }
+
+  /// Drops a closed segment with its unwritten bytes. Completes `done` when nothing writes its file
+  /// any more.
+  void forget(SegmentTail tail, CompletableFuture<Void> done) {
+    CompletableFuture<Void> earlier = leaving.put(tail, done);
+    if (earlier != null) {
+      var _ = done.thenRun(() -> earlier.complete(null));
+    }
+    tryForget(tail);
+  }
+
+  /// Flushes everything from now on, because the store is closing.
+  void drain() {
+    isDraining = true;
+  }
+
+  boolean isClean() {
+    return dirty.isEmpty() && flushes.running().isEmpty() && toBypass.isEmpty() && !hasOffers();
+  }
+
+  boolean hasOffers() {
+    return !offered.isEmpty();
+  }
+
+  /// Whether a data file depends on this generation of the journal or an older one.
+  boolean needs(long generation) {
+    if (!dirty.isEmpty() && dirty.firstEntry().getValue().generation <= generation) {
+      return true;
+    }
+    for (Flush flush : flushes.running()) {
+      if (flush.generation <= generation) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Frees the generations up to this one as fast as it can.
+  void hurry(long generation) {
+    hurriedGeneration = generation;
+  }
+
+  /// Starts the flushes that are due and have room.
+  void start() {
+    SegmentTail tail;
+    while ((tail = offered.poll()) != null) {
+      toBypass.add(tail);
+    }
+    // A bypass would depend on the active generation.
+    while (!toBypass.isEmpty() && flushes.hasRoom() && hurriedGeneration < journal.generation()) {
+      startBypass(toBypass.removeFirst());
+    }
+    while (!toWriteBack.isEmpty() && hasRoomForWriteBack()) {
+      startWriteBack(toWriteBack.removeFirst());
+    }
+    while (nanosUntilSyncIsDue(1) == 0) {
+      startWriteBack(unsynced.firstEntry().getKey());
+    }
+    if (nanosUntilRoundIsDue(1) == 0) {
+      startRound();
+    }
+    flushes.submit();
+  }
+
+  private void startBypass(SegmentTail tail) {
+    if (flushes.isRunning(tail) || leaving.containsKey(tail)) {
+      return;
+    }
+    boolean mustSync = isDraining || waiters.containsKey(tail);
+    Flush flush = tail.beginBypass(journal.generation(), mustSync);
+    if (flush != null) {
+      run(flush);
+    }
+  }
+
+  private boolean hasRoomForWriteBack() {
+    return flushes.hasRoom() && writeBacks < ROUND_SEGMENTS && writeBackBytes < ROUND_BYTES;
+  }
+
+  private void startWriteBack(SegmentTail tail) {
+    if (flushes.isRunning(tail)) {
+      if (unsynced.remove(tail) != null) {
+        flushAgain(tail);
+      }
+    } else if (tail.isDirty()) {
+      run(tail.beginWriteBack());
+    } else {
+      becameClean(tail);
+    }
+  }
+
+  /// Has the running flush followed by one that syncs, also if that is a bypass.
+  private void flushAgain(SegmentTail tail) {
+    waiters.computeIfAbsent(tail, _ -> new ArrayList<>());
+  }
+
+  private void becameClean(SegmentTail tail) {
+    dirty.remove(tail);
+    unsynced.remove(tail);
+    takeWaiters(tail).forEach(each -> each.complete(null));
+  }
+
+  private List<CompletableFuture<Void>> takeWaiters(SegmentTail tail) {
+    return Objects.requireNonNullElse(waiters.remove(tail), List.of());
+  }
+
+  private void startRound() {
+    if (isCheckpointDue(dirty.firstEntry().getValue())) {
+      checkpointSegments = dirty.size();
+    }
+    List<SegmentTail> oldest = dirty.keySet().stream().limit(ROUND_SEGMENTS).toList();
+    for (int i = 0; i < oldest.size() && hasRoomForWriteBack(); i++) {
+      SegmentTail tail = oldest.get(i);
+      if (i == 0 && flushes.isRunning(tail)) {
+        flushAgain(tail);
+        return;
+      }
+      startWriteBack(tail);
+    }
+  }
+
+  private boolean isCheckpointDue(Since since) {
+    return journal.writtenBytes() - since.journalBytes > journal.capacityBytes() / 4 * 3;
+  }
+
+  private long nanosUntilRoundIsDue(long maxNanos) {
+    if (dirty.isEmpty()
+        || !flushes.hasRoom()
+        || writeBacks > ROUND_SEGMENTS / 2
+        || writeBackBytes > ROUND_BYTES / 2) {
+      return maxNanos;
+    }
+    Map.Entry<SegmentTail, Since> oldest = dirty.firstEntry();
+    if (flushes.isRunning(oldest.getKey()) && waiters.containsKey(oldest.getKey())) {
+      // The round begins when that flush has ended.
+      return maxNanos;
+    }
+    Since since = oldest.getValue();
+    boolean isDue =
+        isDraining
+            || since.generation <= hurriedGeneration
+            || isCheckpointDue(since)
+            || backlog.isWriteBackDue();
+    return isDue ? 0 : Math.clamp(writeBackNanos - (System.nanoTime() - since.nanos), 0, maxNanos);
+  }
+
+  private long nanosUntilSyncIsDue(long maxNanos) {
+    if (unsynced.isEmpty() || !flushes.hasRoom()) {
+      return maxNanos;
+    }
+    long dueNanos = unsynced.firstEntry().getValue() + DeferredSync.SYNC_DELAY_NANOS;
+    return Math.clamp(dueNanos - System.nanoTime(), 0, maxNanos);
+  }
+
+  /// How long [#start] has nothing to do unless an operation completes, at most `maxNanos`.
+  long nanosUntilDue(long maxNanos) {
+    return flushes.nanosUntilRetry(nanosUntilSyncIsDue(nanosUntilRoundIsDue(maxNanos)));
+  }
+
+  private void run(Flush flush) {
+    SegmentTail tail = flush.tail;
+    flush.generation = journal.generation();
+    if (flush.isSynced) {
+      Since since = dirty.remove(tail);
+      if (since != null) {
+        flush.generation = since.generation;
+      }
+      unsynced.remove(tail);
+      flush.waiters = takeWaiters(tail);
+    } else {
+      long now = System.nanoTime();
+      markDirty(tail, now);
+      unsynced.putIfAbsent(tail, now);
+    }
+    count(flush, 1);
+    flushes.start(flush);
+  }
+
+  private void count(Flush flush, int change) {
+    if (!flush.isBypass) {
+      writeBacks += change;
+      writeBackBytes += change * flush.sizeBytes();
+    }
+  }
+
+  /// Publishes the flushes that have ended.
+  void advance() {
+    Flush flush;
+    while ((flush = flushes.pollDone()) != null) {
+      SegmentTail tail = flush.tail;
+      count(flush, -1);
+      tail.endFlush(flush);
+      flush.waiters.forEach(each -> each.complete(null));
+      if (!tail.isDirty()) {
+        becameClean(tail);
+      }
+      queueIfWanted(tail);
+      backlog.notifyIfShrunk();
+    }
+    if (!leaving.isEmpty()) {
+      List.copyOf(leaving.keySet()).forEach(this::tryForget);
+    }
+  }
+
+  private void tryForget(SegmentTail tail) {
+    Flush abandoned = flushes.abandon(tail);
+    if (abandoned != null) {
+      count(abandoned, -1);
+      abandoned.waiters.forEach(each -> each.cancel(false));
+    }
+    if (!flushes.isRunning(tail)) {
+      takeWaiters(tail).forEach(each -> each.cancel(false));
+      becameClean(tail);
+      toBypass.remove(tail);
+      toWriteBack.remove(tail);
+      flushes.closeFile(tail);
+      tail.discard();
+      backlog.notifyIfShrunk();
+      Objects.requireNonNull(leaving.remove(tail)).complete(null);
+    }
+  }
+}
