@@ -9,7 +9,9 @@ import io.floe.bench.disk.PageCache;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -27,6 +29,7 @@ final class LoadedTarget implements AutoCloseable {
   private final Path disk;
   private final ClusterConnection connection;
   private final Map<ServerWorkload, String> topics = new EnumMap<>(ServerWorkload.class);
+  private final List<String> toDelete = new ArrayList<>();
   private int created;
 
   /// One measurement.
@@ -59,6 +62,12 @@ final class LoadedTarget implements AutoCloseable {
   Step produce(ServerWorkload workload, long recordsPerSecond, Duration duration)
       throws IOException, InterruptedException {
     LoadGenerator generator = generator(workload);
+    if (workload.isMixed()) {
+      MixedLoad others = new MixedLoad(this::createForOneStep, workload == ServerWorkload.SKEWED);
+      PageCache.writeBack(disk);
+      return measure(
+          () -> others.beside(() -> generator.produce(workload.load, duration, _ -> {}), duration));
+    }
     ProduceLoad load = workload.load.atRate(recordsPerSecond);
     return measure(() -> generator.produce(load, duration, _ -> {}));
   }
@@ -80,13 +89,26 @@ final class LoadedTarget implements AutoCloseable {
       throws IOException, InterruptedException {
     String topic = topics.get(workload);
     if (topic == null) {
-      topic = workload.title() + "-" + target.topicConfig().size() + "-" + created++;
-      target.createTopic(topic, workload.partitions);
+      topic = create(workload.title(), workload.partitions, workload.load.atRate(0));
       topics.put(workload, topic);
-      awaitTopic(connection, topic, workload.load);
-      PageCache.writeBack(disk);
     }
     return connection.loadGenerator(topic);
+  }
+
+  private LoadGenerator createForOneStep(String name, int partitions)
+      throws IOException, InterruptedException {
+    String topic = create(name, partitions, ServerWorkload.BULK.load);
+    toDelete.add(topic);
+    return connection.loadGenerator(topic);
+  }
+
+  private String create(String name, int partitions, ProduceLoad load)
+      throws IOException, InterruptedException {
+    String topic = name + "-" + target.topicConfig().size() + "-" + created++;
+    target.createTopic(topic, partitions);
+    awaitTopic(connection, topic, load);
+    PageCache.writeBack(disk);
+    return topic;
   }
 
   /// Waits until every node knows a new topic, and each of its partitions has taken a batch.
@@ -105,11 +127,17 @@ final class LoadedTarget implements AutoCloseable {
     }
   }
 
-  /// Frees the disk after a step of a large workload.
+  /// Frees the disk after a step of a large or mixed workload.
   void cleanUp(ServerWorkload workload) throws IOException, InterruptedException {
     String topic = workload.isLarge() ? topics.remove(workload) : null;
     if (topic != null) {
-      target.deleteTopic(topic);
+      toDelete.add(topic);
+    }
+    if (!toDelete.isEmpty()) {
+      for (String each : toDelete) {
+        target.deleteTopic(each);
+      }
+      toDelete.clear();
       Thread.sleep(DELETION);
       PageCache.writeBack(disk);
     }

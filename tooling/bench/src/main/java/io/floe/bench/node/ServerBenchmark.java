@@ -57,8 +57,8 @@ public final class ServerBenchmark {
         split = ",",
         paramLabel = "WORKLOAD",
         description =
-            "Some of bulk (with the reads), small, wide, lone, idempotent and lz4, and for a cluster"
-                + " loss, delay and encrypted.")
+            "Some of bulk (with the reads), small, wide, lone, mixed, skewed, idempotent and lz4,"
+                + " and for a cluster loss, delay and encrypted.")
     List<ServerWorkload> only = new ArrayList<>();
 
     @Option(
@@ -160,7 +160,10 @@ public final class ServerBenchmark {
         options.only.isEmpty()
             ? Stream.of(ServerWorkload.values())
                 .filter(
-                    each -> options.nodes == 1 ? !each.needsCluster() : each != ServerWorkload.WIDE)
+                    each ->
+                        options.nodes == 1
+                            ? !each.needsCluster()
+                            : each != ServerWorkload.WIDE && !each.isMixed())
                 .toList()
             : options.only.stream().distinct().toList();
     List<ServerWorkload> possible = new ArrayList<>();

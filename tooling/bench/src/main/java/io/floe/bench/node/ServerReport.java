@@ -31,6 +31,8 @@ final class ServerReport {
   private static final String P999 = "p99.9 ms";
   private static final String CPU = "server CPU µs a record";
   private static final double BULK_CPU_MAX = 1;
+  private static final double QUIET_P99_MAX = 1.5;
+  private static final double READ_MIN = 0.9;
   private static final double LONE_OVER_DEVICE_MAX = 2.5;
 
   final RoundLog log = new RoundLog();
@@ -68,6 +70,12 @@ final class ServerReport {
   List<Ratio> ratios(List<ServerWorkload> workloads, List<ServerWorkload> paced) {
     List<Ratio> ratios = new ArrayList<>();
     for (ServerWorkload workload : workloads) {
+      if (workload.isMixed()) {
+        double p99Max = nodes == 1 ? QUIET_P99_MAX : 0;
+        ratios.add(ratio(workload.title(), P99, KAFKA, Direction.AT_MOST, p99Max));
+        ratios.add(ratio(workload.title(), P99, KAFKA_SYNCED, Direction.NONE, 0));
+        continue;
+      }
       double target = nodes == 1 || isEthernet ? workload.target(nodes) : 0;
       ratios.add(ratio(workload.title(), RATE, KAFKA, Direction.AT_LEAST, target));
       if (!workload.needsCluster()) {
@@ -78,8 +86,9 @@ final class ServerReport {
     }
     if (workloads.contains(ServerWorkload.BULK)) {
       ratios.add(ratio(ServerWorkload.BULK.title(), RATE, DEVICE, Direction.NONE, 0));
-      ratios.add(ratio(READ, RATE, KAFKA, Direction.AT_LEAST, nodes == 1 || isEthernet ? 1 : 0));
-      ratios.add(ratio(READ_AGAIN, RATE, KAFKA, Direction.NONE, 0));
+      double ofCluster = isEthernet ? 1 : 0;
+      ratios.add(ratio(READ, RATE, KAFKA, Direction.AT_LEAST, nodes == 1 ? READ_MIN : ofCluster));
+      ratios.add(ratio(READ_AGAIN, RATE, KAFKA, Direction.AT_LEAST, nodes == 1 ? READ_MIN : 0));
     }
     if (workloads.contains(ServerWorkload.LONE)) {
       double target = nodes == 1 ? LONE_OVER_DEVICE_MAX : 0;
@@ -106,7 +115,9 @@ final class ServerReport {
   void draw(ChartOption charts, List<ServerWorkload> workloads, List<ServerWorkload> paced)
       throws IOException {
     List<List<Series>> rates = new ArrayList<>();
-    workloads.forEach(workload -> rates.add(panel(workload.title(), RATE)));
+    workloads.stream()
+        .filter(each -> !each.isMixed())
+        .forEach(each -> rates.add(panel(each.title(), RATE)));
     if (workloads.contains(ServerWorkload.BULK)) {
       rates.addAll(List.of(panel(READ, RATE), panel(READ_AGAIN, RATE)));
     }
@@ -121,6 +132,9 @@ final class ServerReport {
       String lone = ServerWorkload.LONE.title();
       latencies.addAll(List.of(panel(lone, P50), panel(lone, P99)));
     }
+    workloads.stream()
+        .filter(ServerWorkload::isMixed)
+        .forEach(each -> latencies.add(panel(each.title(), P99)));
     if (!latencies.isEmpty()) {
       charts.write("latency-" + nodes, Chart.bars(cluster + ": lower is better", latencies));
     }

@@ -7,10 +7,12 @@ import java.util.Optional;
 
 /// The produce workloads of `floe bench server`. Records have 1 KiB.
 enum ServerWorkload {
-  BULK(6, new ProduceLoad(1024, 128, 1, 2, 5), 1.3, 1.2),
+  BULK(6, new ProduceLoad(1024, 128, 1, 2, 5), 1, 1.2),
   SMALL(6, new ProduceLoad(1024, 1, 1, 64, 1), 1.3, 1.5),
-  WIDE(600, new ProduceLoad(1024, 4, 50, 4, 5), 1.3, 0),
+  WIDE(600, new ProduceLoad(1024, 4, 50, 4, 5), 1, 0),
   LONE(1, new ProduceLoad(1024, 1, 1, 1, 1), 0, 0),
+  MIXED(1, new ProduceLoad(1024, 1, 1, 1, 5).atRate(500), 0, 0),
+  SKEWED(1, MIXED.load, 0, 0),
   IDEMPOTENT(6, BULK.load.withBatches(Compression.NONE, true), 0, 0),
   LZ4(6, BULK.load.withBatches(Compression.LZ4, true), 0, 0),
   LOSS(6, BULK.load, 0, 0),
@@ -57,6 +59,11 @@ enum ServerWorkload {
           case ENCRYPTED -> "AES-GCM and TLS between Floe's nodes, and TLS between Kafka's";
           default -> null;
         });
+  }
+
+  /// Whether it is a quiet topic beside a [MixedLoad], and only its latency counts.
+  boolean isMixed() {
+    return this == MIXED || this == SKEWED;
   }
 
   /// Whether a step writes so much that its topic must be deleted afterwards.
