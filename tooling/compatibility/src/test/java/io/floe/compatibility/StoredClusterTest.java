@@ -54,7 +54,7 @@ final class StoredClusterTest {
 
   private static final boolean IS_FULL = Boolean.getBoolean("floe.test.full");
   private static final String FIRST_RELEASE = "f4bb073f";
-  private static final String LAST_RELEASE = "7df8cff7";
+  private static final String LAST_RELEASE = "dc23f230";
   private static final String APPEND_TIME = "message.timestamp.type=LogAppendTime";
 
   @TempDir private Path directory;
