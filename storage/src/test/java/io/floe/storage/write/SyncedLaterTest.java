@@ -137,7 +137,8 @@ class SyncedLaterTest {
   @Test
   void onlyASyncCoversWhatAFenceReports() throws Exception {
     FaultyIo io = faulty();
-    try (SegmentStore store = open(io)) {
+    // A running write-back would count as an unsynced write.
+    try (SegmentStore store = openNeverIdle(io)) {
       SegmentSpec spec = spec(1, true);
       TestLog log = TestLog.open(store, spec);
       appendOne(log);
