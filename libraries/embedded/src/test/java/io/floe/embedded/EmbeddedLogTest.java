@@ -470,7 +470,7 @@ class EmbeddedLogTest {
     }
     AtomicBoolean isFull = new AtomicBoolean();
     // The journal takes the catalog's changes until the memory for write-back is full.
-    try (EmbeddedLog log = openOnFullDisk(write -> isFull.get() && isGrowing(write), 1 << 20)) {
+    try (EmbeddedLog log = openOnFullDisk(write -> isFull.get() && isGrowing(write), 64 << 10)) {
       EmbeddedTopic topic = log.topic("t");
       topic.append(bytes("r100"));
       EmbeddedCursor cursor = topic.cursor("c");
@@ -479,7 +479,8 @@ class EmbeddedLogTest {
       assertFull(
           () -> {
             while (true) {
-              var _ = log.record(smallest);
+              // One at a time, or they would add up to an append that bypasses the journal.
+              Lane.await(log.record(smallest));
             }
           });
       assertFull(() -> cursor.next(Saving.AT_MOST_ONCE));
