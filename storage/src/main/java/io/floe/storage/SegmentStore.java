@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// One data directory: its segments, its tail journal, its files to recycle. What it promises
-/// stands in the section "What a store guarantees" of `docs/internals/replication.md`.
+/// The segment replicas of a node or an embedded log, in one directory or in several. What it
+/// promises stands in the section "What a store guarantees" of `docs/internals/replication.md`.
 ///
 /// Thread-safety: any thread, none blocks but [#close()]. Errors: after a failed write or sync
 /// every stage and every listener fails with [StoreException.Category#FAILED]; only a new opening
@@ -131,7 +131,8 @@ public interface SegmentStore extends AutoCloseable {
     return sizes().get(segment);
   }
 
-  /// Bytes that the disk can still take. Asks the file system: call it on a thread that may block.
+  /// Bytes that the disk of [#directory()] can still take. Asks the file system: call it on a
+  /// thread that may block.
   long usableBytes() throws IOException;
 
   /// Why segments that are written to cannot grow, as on a full disk; null while none waits for
@@ -143,8 +144,29 @@ public interface SegmentStore extends AutoCloseable {
   /// Reads only memory.
   StoreStatistics statistics();
 
-  /// The directory that everything lies in.
+  /// The store's directory. Of several, the one with the most room, which takes the next copy.
   Path directory();
+
+  /// Each directory of the store.
+  default List<StoreDisk> disks() {
+    return List.of(new StoreDisk(this, false));
+  }
+
+  /// The directory that holds a segment; [#directory()] if none does.
+  default Path directoryOf(SegmentId segment) {
+    return disks().stream()
+        .map(StoreDisk::store)
+        .filter(part -> part.holds(segment))
+        .findFirst()
+        .orElse(this)
+        .directory();
+  }
+
+  /// Unsealed segments in a directory that is full or is being emptied, while another has room.
+  /// Their writers should roll them.
+  default List<SegmentSpec> stranded() {
+    return List.of();
+  }
 
   SegmentReads reads();
 

@@ -62,6 +62,20 @@ public record StoreSettings(
         poolFilesMax);
   }
 
+  /// The settings of one of several directories, which share the memory and the open files.
+  public StoreSettings share(Path part, int parts) {
+    return new StoreSettings(
+        part,
+        io,
+        Math.ceilDiv(inflightBytesMax, parts),
+        tailCacheBytes / parts,
+        Math.ceilDiv(writeBackBytes, parts),
+        Math.ceilDiv(openFilesMax, parts),
+        indexIntervalBytes,
+        hotFileBytes,
+        poolFilesMax);
+  }
+
   /// The defaults, for a directory. The store's memory stays below half of the JVM's limit on
   /// direct memory.
   public static StoreSettings of(Path directory) {

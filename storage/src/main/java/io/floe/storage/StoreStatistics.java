@@ -6,6 +6,6 @@ import io.floe.model.metrics.DurationHistogram;
 ///
 /// @param writtenBytes of all completed writes: data files, the tail journal and its growth
 /// @param inflightBytes appended and not yet durable
-/// @param syncDurations of the commit groups; the store goes on recording into it
+/// @param syncDurations of the commit groups; the store may go on recording into it
 public record StoreStatistics(
     long writtenBytes, long inflightBytes, DurationHistogram syncDurations) {}

@@ -247,7 +247,7 @@ public final class NodeAdmin implements Admin {
   }
 
   @Override
-  public CompletionStage<StoreUsage> storeUsage(Caller caller) {
+  public CompletionStage<List<StoreUsage>> storeUsage(Caller caller) {
     return supplyAsync(node.storeUsage(), BACKGROUND);
   }
 

@@ -10,6 +10,7 @@ import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -28,7 +29,7 @@ public record NodeView(
     Function<PartitionId, @Nullable PartitionLog> partitions,
     Supplier<@Nullable LivenessView> placement,
     Supplier<ClusterStatus> status,
-    Supplier<StoreUsage> storeUsage,
+    Supplier<List<StoreUsage>> storeUsage,
     Function<SegmentId, @Nullable StoredReplica> replicas) {
 
   /// The present metadata with the registered nodes that are reachable now.

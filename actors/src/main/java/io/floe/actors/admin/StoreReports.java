@@ -5,21 +5,32 @@ import io.floe.api.admin.StoredReplica;
 import io.floe.model.SegmentId;
 import io.floe.storage.ReplicaStatus;
 import io.floe.storage.SegmentStore;
+import io.floe.storage.StoreDisk;
 import io.floe.storage.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Reports on a node's store. The methods wait for the disk.
 record StoreReports(SegmentStore store) {
 
-  StoreUsage usage() {
+  List<StoreUsage> usage() {
+    return store.disks().stream().map(StoreReports::usage).toList();
+  }
+
+  private static StoreUsage usage(StoreDisk disk) {
+    SegmentStore part = disk.store();
     try {
-      FileStore disk = Files.getFileStore(store.directory());
+      FileStore fileSystem = Files.getFileStore(part.directory());
       return new StoreUsage(
-          store.directory(), disk.getTotalSpace(), disk.getUsableSpace(), store.sizes());
+          part.directory(),
+          disk.isCordoned(),
+          fileSystem.getTotalSpace(),
+          fileSystem.getUsableSpace(),
+          part.sizes());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -11,42 +11,28 @@ import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreStatistics;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
-/// The store's writes, and its use of the disk as of the last [#refresh].
+/// The store's writes, and the size of each topic in it as of the last [#refresh].
 ///
 /// Thread-safety: any thread.
 public final class StoreMetrics implements MetricSource {
   private final SegmentStore store;
   private final Supplier<MetadataState> metadata;
-  private volatile @Nullable Usage usage;
 
   /// Topics are known by id, so that a re-created one does not show the size of its predecessor.
-  private record Usage(long freeBytes, long sizeBytes, Map<TopicId, Long> topicBytes) {}
+  private volatile Map<TopicId, Long> usage = Map.of();
 
   public StoreMetrics(SegmentStore store, Supplier<MetadataState> metadata) {
     this.store = store;
     this.metadata = metadata;
   }
 
-  /// Measures the disk and every replica. Blocks.
+  /// Measures every replica. Blocks.
   public void refresh() {
-    try {
-      usage =
-          new Usage(
-              store.usableBytes(),
-              Files.getFileStore(store.directory()).getTotalSpace(),
-              topicBytes());
-    } catch (IOException e) {
-      usage = null;
-      throw new UncheckedIOException(e);
-    }
+    usage = topicBytes();
   }
 
   private Map<TopicId, Long> topicBytes() {
@@ -71,14 +57,9 @@ public final class StoreMetrics implements MetricSource {
     sink.value(Metric.STORE_INFLIGHT_BYTES, (double) statistics.inflightBytes());
     sink.histogram(Metric.STORE_SYNC_DURATION_SECONDS, statistics.syncDurations());
 
-    Usage measured = usage;
-    if (measured == null) {
-      return;
-    }
-    sink.value(Metric.DISK_FREE_BYTES, (double) measured.freeBytes());
-    sink.value(Metric.DISK_SIZE_BYTES, (double) measured.sizeBytes());
+    Map<TopicId, Long> measured = usage;
     for (TopicRecord topic : metadata.get().topics()) {
-      Long sizeBytes = measured.topicBytes().get(topic.id());
+      Long sizeBytes = measured.get(topic.id());
       if (sizeBytes != null) {
         sink.value(Metric.TOPIC_SIZE_BYTES, sizeBytes.doubleValue(), topic.name());
       }

@@ -17,6 +17,7 @@ import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.security.settings.SecuritySettings;
 import io.floe.storage.SegmentStore;
+import io.floe.storage.StoreDirectories;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
 import io.floe.storage.engine.SegmentStores;
@@ -123,22 +124,29 @@ public final class FloeNode implements AutoCloseable {
     SegmentStore open(StoreSettings settings) throws StoreException;
   }
 
+  @FunctionalInterface
+  private interface DirectoriesOpener {
+    SegmentStore open(StoreSettings settings, StoreDirectories directories) throws StoreException;
+  }
+
   /// As [#start(NodeSettings)], with a store of the caller's choice: for tests that make it fail.
   static FloeNode start(NodeSettings given, StoreOpener opener) throws NodeStartException {
-    return start(given, List.of(), opener);
+    return start(given, List.of(), (settings, _) -> opener.open(settings));
   }
 
   private static FloeNode start(
-      NodeSettings given, List<KafkaEndpoint> namedListeners, StoreOpener opener)
+      NodeSettings given, List<KafkaEndpoint> namedListeners, DirectoriesOpener opener)
       throws NodeStartException {
     JvmFlags.check();
     NodeSettings settings = NodeAddresses.check(given);
     Config floe;
     StoreSettings storeSettings;
+    StoreDirectories directories;
     try {
       Config whole = NodeConfig.of(settings.config());
       floe = MemoryBudgets.ofThisJvm().fitDirect(whole, false).getConfig("floe");
-      storeSettings = storeSettings(settings.dataDir().resolve("store"), floe.getConfig("store"));
+      storeSettings = StoreConfig.settings(settings.dataDir(), floe);
+      directories = StoreConfig.directories(settings.dataDir(), floe);
     } catch (ConfigException | IllegalArgumentException e) {
       throw new NodeStartException("the configuration is wrong: " + e.getMessage(), e);
     }
@@ -153,7 +161,7 @@ public final class FloeNode implements AutoCloseable {
       NodeIdentity found = NodeIdentity.loadOrMake(settings.dataDir(), settings.nodeId());
       prepareMetadataDirectories(settings.dataDir());
       prepareCodecs(settings.dataDir());
-      store = opener.open(storeSettings);
+      store = opener.open(storeSettings, directories);
       IdentityFile identity = new IdentityFile(settings.dataDir(), found, store.incarnation());
       started = startActors(settings, namedListeners, identity, floe, lock, store);
       return started;
@@ -191,19 +199,6 @@ public final class FloeNode implements AutoCloseable {
               + " directory that is not mounted noexec",
           TemporaryDirectories.standard());
     }
-  }
-
-  private static StoreSettings storeSettings(Path directory, Config config) {
-    return new StoreSettings(
-        directory,
-        StoreSettings.Io.of("floe.store.io", config.getString("io")),
-        config.getBytes("inflight-bytes-max"),
-        config.getBytes("tail-cache-bytes"),
-        config.getBytes("write-back-bytes"),
-        config.getInt("open-files-max"),
-        Math.toIntExact(config.getBytes("index-interval-bytes")),
-        config.getBytes("hot-file-bytes"),
-        config.getInt("pool-files-max"));
   }
 
   private static FloeNode startActors(

@@ -12,6 +12,7 @@ import io.floe.actors.dispatch.DataPathExecutor;
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.actors.metrics.DiskMetrics;
 import io.floe.actors.metrics.HealthMetrics;
 import io.floe.actors.metrics.NetworkFindings;
 import io.floe.actors.metrics.ReplicationMetrics;
@@ -261,6 +262,9 @@ final class NodeComponents {
     StoreMetrics store = new StoreMetrics(parts.store(), log::metadata);
     metrics.register(store);
     metrics.refreshInBackground("store", store::refresh);
+    DiskMetrics disks = new DiskMetrics(parts.store());
+    metrics.register(disks);
+    metrics.refreshInBackground("disks", disks::refresh);
     Duration warningAge =
         context.getSystem().settings().config().getDuration("floe.partition.transaction-warning");
     TransactionHealth transactionHealth =

@@ -139,6 +139,7 @@ public final class NodeSettingsCheck {
         run(() -> StoreSettings.Io.of(key, config.getString(key)));
       }
     }
+    run(() -> StoreConfig.directories(settings.dataDir(), config.getConfig("floe")));
     bytes("floe.store.inflight-bytes-max", 1, Long.MAX_VALUE);
     duration("floe.store.stall-max", MILLISECOND, AGE_MAX);
     bytes("floe.store.tail-cache-bytes", 0, Long.MAX_VALUE);

@@ -136,7 +136,7 @@ final class StoppedNode implements AutoCloseable {
               .formatted(id(), unreadable.getMessage(), JOURNAL, SNAPSHOTS, dataDir),
           unreadable);
     }
-    try (StoppedStore store = new StoppedStore(dataDir.resolve("store"))) {
+    try (StoppedStore store = new StoppedStore(StoreConfig.storeIn(dataDir))) {
       StoppedStore.Contents contents =
           store.list(isVerified, step -> progress.accept(step + " of node " + id()));
       return new Inventory(
@@ -181,7 +181,7 @@ final class StoppedNode implements AutoCloseable {
     DurableFiles.deleteContents(dataDir.resolve(SNAPSHOTS));
     progress.accept("quarantining replicas of node " + id());
     StoreIncarnation incarnation;
-    try (StoppedStore store = new StoppedStore(dataDir.resolve("store"))) {
+    try (StoppedStore store = new StoppedStore(StoreConfig.storeIn(dataDir))) {
       store.quarantine(plan.quarantinedOn(id()), archive.resolve("quarantine"));
       incarnation = store.incarnation();
     }

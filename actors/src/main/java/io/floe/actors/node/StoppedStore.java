@@ -48,12 +48,11 @@ final class StoppedStore implements AutoCloseable {
   private static final int BOUNDARIES = 1_024;
 
   private final SegmentStore store;
-  private final StoreLayout layout;
 
   StoppedStore(Path directory) throws StoreException {
     StoreSettings defaults = StoreSettings.of(directory);
     store =
-        SegmentStores.open(
+        SegmentStores.openRecorded(
             new StoreSettings(
                 directory,
                 StoreSettings.Io.FILE_CHANNEL,
@@ -65,7 +64,10 @@ final class StoppedStore implements AutoCloseable {
                 defaults.hotFileBytes(),
                 // A pooled file is overwritten later, and the quarantine links to the same file.
                 0));
-    layout = new StoreLayout(directory);
+  }
+
+  private StoreLayout layoutOf(SegmentId id) {
+    return new StoreLayout(store.directoryOf(id));
   }
 
   /// @param unreadable see [Inventory#unreadable()]
@@ -116,6 +118,7 @@ final class StoppedStore implements AutoCloseable {
 
   private @Nullable HeldReplica sealed(SegmentId id, boolean isVerified)
       throws StoreException, IOException {
+    StoreLayout layout = layoutOf(id);
     if (!Files.exists(layout.footer(id)) || !Files.exists(layout.log(id))) {
       return null;
     }
@@ -244,6 +247,7 @@ final class StoppedStore implements AutoCloseable {
     DurableFiles.createDirectories(directory);
     for (RecoveryReport.Quarantined replica : held) {
       SegmentId id = replica.segment();
+      StoreLayout layout = layoutOf(id);
       for (Path file : List.of(layout.log(id), layout.footer(id), layout.open(id))) {
         if (Files.exists(file)) {
           save(file, directory.resolve(file.getFileName().toString()), isKept(replica));

@@ -348,7 +348,7 @@ final class ProducerStates {
     String unsupported = ProducerState.unsupportedVersion(bytes);
     if (unsupported != null) {
       throw StoreException.unsupported(
-          "segment " + segment + " in " + store.directory(), unsupported);
+          "segment " + segment + " in " + store.directoryOf(segment), unsupported);
     }
     return ProducerState.decode(bytes);
   }

@@ -172,6 +172,9 @@ public final class Replication {
             "scrubs");
     spawner.spawn(
         DiskWatch.create(parts.store(), plane, parts.mayBlock(), hasRoomForCopies), "disk");
+    StrandedSegments.serve(plane.calls(), writers);
+    spawner.spawn(
+        StrandedSegments.create(parts.store(), plane.calls(), metadata::get), "stranded-segments");
     BulkServer bulk =
         new BulkServer(
             parts.store(), plane, readable, parts.mayBlock(), this::damageMet, self, metadata::get);

@@ -320,6 +320,7 @@ class CommittedReadNodesTest {
       for (Path footer : footers) {
         Files.write(footer, new byte[] {1, 2, 3});
       }
+      cluster.ageJournal(node);
       damageBatch(damagedFile, firstAt.get(damaged) + 1);
     } finally {
       cluster.restart(node, CONFIG);

@@ -491,6 +491,7 @@ class ReplicatedNodesTest {
               .storeUsage(Caller.ANONYMOUS)
               .toCompletableFuture()
               .join()
+              .getFirst()
               .segmentBytes()
               .values()
               .stream()

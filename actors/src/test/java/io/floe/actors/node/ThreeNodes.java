@@ -17,7 +17,7 @@ import io.floe.model.TopicId;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
-import io.floe.storage.engine.SegmentStores;
+import io.floe.storage.StoreException;
 import io.floe.storage.inspect.SegmentInspection;
 import io.floe.storage.inspect.SegmentInspection.Report;
 import java.io.IOException;
@@ -60,13 +60,13 @@ final class ThreeNodes implements AutoCloseable {
   private final List<HostPort> addresses = new ArrayList<>();
   private final List<HostPort> seeds = new ArrayList<>();
   private final Path dir;
-  private final IntFunction<FloeNode.StoreOpener> stores;
+  private final @Nullable IntFunction<FloeNode.StoreOpener> stores;
 
   ThreeNodes(Path dir) {
-    this(dir, id -> SegmentStores::open);
+    this(dir, null);
   }
 
-  private ThreeNodes(Path dir, IntFunction<FloeNode.StoreOpener> stores) {
+  private ThreeNodes(Path dir, @Nullable IntFunction<FloeNode.StoreOpener> stores) {
     this.dir = dir;
     this.stores = stores;
   }
@@ -99,7 +99,7 @@ final class ThreeNodes implements AutoCloseable {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return FloeNode.start(
+            NodeSettings settings =
                 new NodeSettings(
                     dataDir(id),
                     id,
@@ -107,8 +107,10 @@ final class ThreeNodes implements AutoCloseable {
                     seeds,
                     false,
                     new HostPort("127.0.0.1", 9_000 + id),
-                    ConfigFactory.parseString(config).withFallback(PATIENT)),
-                stores.apply(id));
+                    ConfigFactory.parseString(config).withFallback(PATIENT));
+            return stores == null
+                ? FloeNode.start(settings)
+                : FloeNode.start(settings, stores.apply(id));
           } catch (NodeStartException e) {
             throw new CompletionException(e);
           }
@@ -327,8 +329,23 @@ final class ThreeNodes implements AutoCloseable {
     return null;
   }
 
+  /// Makes a stopped node's journal forget all but the last block of each segment, so that it
+  /// cannot repair damage. Each opening of the store reuses one of the journal's two files.
+  void ageJournal(int node) throws IOException {
+    try {
+      for (int i = 0; i < 2; i++) {
+        new StoppedStore(StoreConfig.storeIn(dataDir(node))).close();
+      }
+    } catch (StoreException e) {
+      throw new IOException(e);
+    }
+  }
+
   /// Changes one bit of a record.
   void flip(int node, SegmentId segment) throws IOException {
+    if (!nodes.containsKey(node)) {
+      ageJournal(node);
+    }
     Path file = eventually(() -> copy(node, segment)).file();
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {

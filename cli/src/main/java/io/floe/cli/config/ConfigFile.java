@@ -36,7 +36,8 @@ final class ConfigFile {
   private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\{\\??([^}]+)}");
   private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"");
   private static final Pattern ADDRESS = Pattern.compile("[=\\[,:].*[\\w\\]}]:\\d");
-  private static final Pattern PATH_KEY = Pattern.compile("floe\\..*([.-]dir|[.-]directory|-file)");
+  private static final Pattern PATH_KEY =
+      Pattern.compile("floe\\..*([.-]dirs?|[.-]directory|-file)");
   private static final Pattern WRONG_QUOTES = Pattern.compile("(?s)['\u2018\u201c\u201e].*");
 
   private final Path main;
@@ -223,18 +224,42 @@ final class ConfigFile {
 
   /// A relative path starts at the file that sets it, so that the working directory does not count.
   private Setting withPathResolved(Setting setting, ConfigOrigin origin) {
-    if (!PATH_KEY.matcher(setting.key()).matches()
-        || !(setting.value().unwrapped() instanceof String
-            || setting.value().unwrapped() instanceof Number)) {
+    if (!PATH_KEY.matcher(setting.key()).matches()) {
       return setting;
     }
-    String path = ValueTypes.text(setting.value());
+    if (setting.key().endsWith("dirs")) {
+      List<String> paths = directories(setting);
+      return paths.isEmpty()
+          ? setting
+          : setting.withValue(
+              ConfigValueFactory.fromIterable(
+                  paths.stream().map(path -> resolved(path, setting, origin)).toList()));
+    }
+    Object value = setting.value().unwrapped();
+    return value instanceof String || value instanceof Number
+        ? setting.withValue(
+            ConfigValueFactory.fromAnyRef(
+                resolved(ValueTypes.text(setting.value()), setting, origin)))
+        : setting;
+  }
+
+  /// The entries of a list of directories; none if the value has another type.
+  private static List<String> directories(Setting setting) {
+    try {
+      return setting.value().unwrapped() == null
+          ? List.of()
+          : ValueTypes.list(setting.value()).atKey("it").getStringList("it");
+    } catch (IllegalArgumentException | ConfigException reportedWithTheOtherTypes) {
+      return List.of();
+    }
+  }
+
+  private String resolved(String path, Setting setting, ConfigOrigin origin) {
     if (path.isBlank() || path.startsWith("~") || WRONG_QUOTES.matcher(path).matches()) {
-      return setting;
+      return path;
     }
     try {
-      Path resolved = fileOf(origin).toAbsolutePath().resolveSibling(path);
-      return setting.withValue(ConfigValueFactory.fromAnyRef(resolved.toString()));
+      return fileOf(origin).toAbsolutePath().resolveSibling(path).toString();
     } catch (InvalidPathException e) {
       throw new InvalidConfigurationException(setting.label() + ": " + e.getMessage());
     }
@@ -242,12 +267,17 @@ final class ConfigFile {
 
   /// HOCON would keep what a shell removes or expands as part of the value.
   private void refuseShellSyntax(Setting setting) {
-    if (setting.value().unwrapped() instanceof String text) {
+    Object value = setting.value().unwrapped();
+    boolean isPaths = PATH_KEY.matcher(setting.key()).matches();
+    if (value instanceof List<?> list && isPaths) {
+      list.forEach(
+          each -> refuseShellSyntax(setting.withValue(ConfigValueFactory.fromAnyRef(each))));
+    } else if (value instanceof String text) {
       if (WRONG_QUOTES.matcher(text).matches()) {
         findings.mistake(setting, "only plain double quotes (\") enclose a value");
       } else if (SUBSTITUTION.matcher(text).find() && setting.key().startsWith(KnownKeys.PREFIX)) {
         findings.mistake(setting, "${...} is not replaced inside quotes; write ${NAME}\"text\"");
-      } else if (text.startsWith("~") && PATH_KEY.matcher(setting.key()).matches()) {
+      } else if (text.startsWith("~") && isPaths) {
         findings.mistake(setting, "~ is not expanded; write ${HOME}\"/...\"");
       }
     }

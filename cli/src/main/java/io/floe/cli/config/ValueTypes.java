@@ -112,7 +112,7 @@ final class ValueTypes {
     return isScalar(value) ? value.atKey("it").getString("it") : value.render(ONE_LINE);
   }
 
-  private static ConfigValue list(ConfigValue value) {
+  static ConfigValue list(ConfigValue value) {
     if (isScalar(value)) {
       return ConfigValueFactory.fromIterable(
           Arrays.stream(text(value).split(",", -1))

@@ -101,11 +101,20 @@ final class ConfigFileTest {
                 """
                 floe.node { include required(file("conf d/node.conf")) }
                 floe.replication.directory = buffers
+                floe.store.dirs = [first, "/mnt/second"]
                 """));
 
     assertThat(settings.dataDir()).isEqualTo(dir.resolve("my data"));
     assertThat(settings.config().getString("floe.replication.directory"))
         .isEqualTo(dir.resolve("buffers").toString());
+    assertThat(settings.config().getStringList("floe.store.dirs"))
+        .containsExactly(dir.resolve("first").toString(), "/mnt/second");
+    assertThat(
+            check
+                .server("-c", file("floe.store.dirs = \"a, b\""))
+                .config()
+                .getStringList("floe.store.dirs"))
+        .containsExactly(dir.resolve("a").toString(), dir.resolve("b").toString());
   }
 
   @Test

@@ -178,7 +178,7 @@ public final class MemoryAdmin implements MetadataQuorum {
     return status;
   }
 
-  private StoreUsage storeUsage() {
+  private List<StoreUsage> storeUsage() {
     Map<SegmentId, Long> sizes = new TreeMap<>();
     for (TopicRecord topic : log.metadata().topics()) {
       for (PartitionRecord partition : topic.partitions()) {
@@ -189,6 +189,10 @@ public final class MemoryAdmin implements MetadataQuorum {
         }
       }
     }
-    return new StoreUsage(Path.of("/data"), 1_000_000, 400_000, sizes);
+    sizes.values().removeIf(bytes -> bytes == 0);
+    return List.of(
+        new StoreUsage(Path.of("/old"), true, 500_000, 500_000, Map.of()),
+        new StoreUsage(Path.of("/data"), false, 1_000_000, 400_000, sizes),
+        new StoreUsage(Path.of("/new"), false, 500_000, 500_000, Map.of()));
   }
 }

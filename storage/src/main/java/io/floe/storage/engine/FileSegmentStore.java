@@ -64,6 +64,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,6 +87,10 @@ final class FileSegmentStore implements SegmentStore {
   private final StoreLayout layout;
   private final StoreThread thread;
   private final StoreIncarnation incarnation;
+
+  /// The incarnation by which the cluster knows the store that this directory belongs to.
+  private final StoreIncarnation owner;
+
   private final BootMarker bootMarker;
   private final ChunkPool chunks;
   private final HeldSegments held;
@@ -109,8 +114,8 @@ final class FileSegmentStore implements SegmentStore {
   private List<RecoveredSegment> recovered;
   private volatile boolean isClosed;
 
-  /// Whether `store.meta` allows the write-ahead format. The files thread, once it runs.
-  private boolean isWriteAheadRecorded;
+  /// What `store.meta` says. The files thread, once it runs.
+  private StoreMeta meta;
 
   /// Assembles the store from its recovered state and starts it.
   FileSegmentStore(
@@ -123,6 +128,7 @@ final class FileSegmentStore implements SegmentStore {
     layout = directory.layout;
     thread = directory.thread;
     incarnation = state.meta().incarnation();
+    owner = state.meta().owner();
     bootMarker = state.bootMarker();
     chunks = state.chunks();
     held = state.held();
@@ -202,8 +208,8 @@ final class FileSegmentStore implements SegmentStore {
     seals = new GroupedTasks<>(maintenance, Math.min(GROUP_MAX, budget.createdMax()), sealer::seal);
     scrubber = new Scrubber(layout, disk, maintenance, held, marks);
     thread.adopt(appends, reserve, this::onFailure, this::onCleanEnd);
-    isWriteAheadRecorded = state.meta().isWriteAhead();
-    useFormat(isWriteAheadRecorded ? JournalFormat.WRITE_AHEAD : tuning.format());
+    meta = state.meta();
+    useFormat(meta.isWriteAhead() ? JournalFormat.WRITE_AHEAD : tuning.format());
     Checkpointer checkpointer =
         new Checkpointer(layout, tuning, thread, state.backlog(), disk, held.unsealed());
     filesThread.start(
@@ -277,14 +283,52 @@ final class FileSegmentStore implements SegmentStore {
 
   /// `store.meta` comes first, so that an earlier release refuses the whole store.
   private void useFormat(JournalFormat format) throws StoreException {
-    if (format == JournalFormat.WRITE_AHEAD && !isWriteAheadRecorded) {
+    if (format == JournalFormat.WRITE_AHEAD && !meta.isWriteAhead()) {
       // This much needs no write, which a full disk may refuse.
       useFormat(JournalFormat.SMALL_APPENDS);
-      directory.disk.replace(layout.meta(), new StoreMeta(incarnation, true).encode());
-      directory.disk.syncDirectory(layout.directory());
-      isWriteAheadRecorded = true;
+      write(new StoreMeta(incarnation, true));
     }
     Disk.awaitValue(appends.raiseFormat(format));
+  }
+
+  /// Records the other directories of a store that uses the write-ahead format, as they are when
+  /// the write's turn comes.
+  CompletableFuture<Void> recordOthers(Supplier<List<StoreMeta.Directory>> others) {
+    return filesThread.submit(
+        () -> write(new StoreMeta(incarnation, true, incarnation, others.get())));
+  }
+
+  private void write(StoreMeta next) throws StoreException {
+    if (!next.equals(meta)) {
+      directory.disk.replace(layout.meta(), next.encode());
+      directory.disk.syncDirectory(layout.directory());
+      meta = next;
+    }
+  }
+
+  /// Stops the store as a failed write does.
+  void fail(String message, Exception cause) {
+    thread.fail(
+        new StoreException(
+            StoreException.Category.FAILED, message + ": " + cause.getMessage(), cause));
+  }
+
+  boolean holdsSealed(SegmentId id) {
+    StoredSegment segment = held.stored(id);
+    return segment != null && segment.isSealed();
+  }
+
+  boolean hasUnsealed() {
+    return !held.unsealed().isEmpty();
+  }
+
+  List<SegmentSpec> unsealed() {
+    return held.unsealedSpecs();
+  }
+
+  /// Whether every deletion is finished, and no reader holds a deleted file. Blocks.
+  boolean hasNoDataFiles() throws StoreException {
+    return Disk.awaitValue(maintenance.compute(() -> held.count() == 0 && deleter.isFinished()));
   }
 
   @Override
@@ -371,7 +415,7 @@ final class FileSegmentStore implements SegmentStore {
     fencing.stop(all);
     return maintenance.computeFirst(
         () -> {
-          List<FenceAnswer> answers = fencing.fence(all, incarnation);
+          List<FenceAnswer> answers = fencing.fence(all, owner);
           maintenance.served(all.size());
           return answers;
         });

@@ -90,6 +90,11 @@ final class SegmentDeleter {
     return pinned.contains(id);
   }
 
+  /// Whether no file of a deleted segment is left.
+  boolean isFinished() {
+    return pinned.isEmpty() && halfDeleted.isEmpty();
+  }
+
   /// Removes a segment that is marked as leaving and whose tail, if any, is closed.
   void remove(StoredSegment segment) throws StoreException, IOException {
     removeFiles(segment);

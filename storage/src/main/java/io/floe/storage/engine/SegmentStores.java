@@ -1,6 +1,7 @@
 package io.floe.storage.engine;
 
 import io.floe.storage.SegmentStore;
+import io.floe.storage.StoreDirectories;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
 import io.floe.storage.StoreTuning;
@@ -24,6 +25,22 @@ public final class SegmentStores {
     return open(settings, StoreTuning.of(settings));
   }
 
+  /// As [#open(StoreSettings)], for a store that may have further directories.
+  public static SegmentStore open(StoreSettings settings, StoreDirectories directories)
+      throws StoreException {
+    return MultiDirectoryOpener.open(settings, directories, SegmentStores::openIo);
+  }
+
+  /// Opens a store with all directories that it has recorded, for tools. It moves no segment.
+  public static SegmentStore openRecorded(StoreSettings settings) throws StoreException {
+    return MultiDirectoryOpener.open(settings, null, SegmentStores::openIo);
+  }
+
+  private static StorageIo openIo(StoreSettings settings, StoreTuning tuning)
+      throws StoreException {
+    return StorageIos.openFor(settings.directory(), settings.io(), tuning.ioDepth());
+  }
+
   /// As [#open(StoreSettings)], on the caller's I/O, which the store closes.
   public static SegmentStore open(StoreSettings settings, StorageIo io) throws StoreException {
     return open(settings, StoreTuning.of(settings), () -> io);
@@ -32,10 +49,7 @@ public final class SegmentStores {
   /// As [#open(StoreSettings)], with other internal limits.
   public static SegmentStore open(StoreSettings settings, StoreTuning tuning)
       throws StoreException {
-    return open(
-        settings,
-        tuning,
-        () -> StorageIos.openFor(settings.directory(), settings.io(), tuning.ioDepth()));
+    return open(settings, tuning, () -> openIo(settings, tuning));
   }
 
   /// As [#open(StoreSettings, StoreTuning)], on an I/O that is opened once the directory is locked.

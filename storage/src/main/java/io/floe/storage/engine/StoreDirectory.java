@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +38,7 @@ final class StoreDirectory {
   static StoreDirectory open(StoreSettings settings, SegmentStores.IoFactory ioFactory)
       throws StoreException, IOException {
     StoreLayout layout = new StoreLayout(settings.directory());
-    Files.createDirectories(layout.directory());
+    createDurably(layout.directory().toAbsolutePath());
     FileChannel lock =
         FileChannel.open(layout.lock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
@@ -50,6 +51,19 @@ final class StoreDirectory {
     } catch (StoreException | IOException | RuntimeException e) {
       lock.close();
       throw e;
+    }
+  }
+
+  /// A power loss that takes a directory's name away takes everything in it.
+  private static void createDurably(Path directory) throws IOException {
+    Path parent = directory.getParent();
+    if (parent == null || Files.isDirectory(directory)) {
+      return;
+    }
+    createDurably(parent);
+    Files.createDirectories(directory);
+    try (FileChannel names = FileChannel.open(parent, StandardOpenOption.READ)) {
+      names.force(true);
     }
   }
 

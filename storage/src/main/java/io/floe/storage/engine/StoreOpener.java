@@ -61,6 +61,9 @@ final class StoreOpener {
       FenceTable fences,
       List<RecoveredSegment> unsealed) {}
 
+  /// What the directory is opened as.
+  private record Expected(boolean isAlone, @Nullable StoreIncarnation owner) {}
+
   private final StoreLayout layout;
   private final Disk disk;
   private final Backlog backlog;
@@ -79,15 +82,37 @@ final class StoreOpener {
     this.fences = new FenceTable(layout, disk);
   }
 
+  /// Opens a store that has one directory.
   static SegmentStore open(
       StoreSettings requested, StoreTuning tuning, SegmentStores.IoFactory ioFactory)
       throws StoreException {
-    StoreSettings settings = OpenFileBudget.fit(requested);
+    return open(OpenFileBudget.fit(requested), tuning, ioFactory, new Expected(true, null));
+  }
+
+  /// Opens one of a store's directories.
+  ///
+  /// @param owner the incarnation of the first directory; null if this is the first
+  static FileSegmentStore openPart(
+      StoreSettings settings,
+      StoreTuning tuning,
+      SegmentStores.IoFactory ioFactory,
+      @Nullable StoreIncarnation owner)
+      throws StoreException {
+    return open(settings, tuning, ioFactory, new Expected(false, owner));
+  }
+
+  private static FileSegmentStore open(
+      StoreSettings settings,
+      StoreTuning tuning,
+      SegmentStores.IoFactory ioFactory,
+      Expected expected)
+      throws StoreException {
     try {
       StoreDirectory directory = StoreDirectory.open(settings, ioFactory);
       try {
         Recovered state =
-            new StoreOpener(directory.layout, directory.disk, settings).recover(settings, tuning);
+            new StoreOpener(directory.layout, directory.disk, settings)
+                .recover(settings, tuning, expected);
         return new FileSegmentStore(directory, settings, tuning, state);
       } catch (StoreException | IOException | RuntimeException e) {
         if (directory.thread.failure() != null) {
@@ -113,13 +138,14 @@ final class StoreOpener {
     }
   }
 
-  private Recovered recover(StoreSettings settings, StoreTuning tuning)
+  private Recovered recover(StoreSettings settings, StoreTuning tuning, Expected expected)
       throws StoreException, IOException {
     if (!Files.exists(layout.meta())) {
-      create(tuning);
+      create(tuning, expected.owner);
     }
     StoreMeta meta =
         StoreMeta.decode(ChecksummedFile.readWithRetries(layout.meta()), layout.meta());
+    require(expected, meta);
     JournalRecovery journal = new JournalRecovery(layout, disk, meta.incarnation().value());
     StoreMarks oldMarks =
         Files.exists(layout.marks()) ? readMarks() : new StoreMarks(new TreeMap<>());
@@ -149,6 +175,17 @@ final class StoreOpener {
         List.copyOf(recovered));
   }
 
+  private void require(Expected expected, StoreMeta meta) throws StoreException {
+    if (expected.owner != null) {
+      DirectoryPlan.requireOwner(layout.directory(), meta, expected.owner);
+    } else if (expected.isAlone ? !meta.isAlone() : !meta.isFirst()) {
+      throw new StoreException(
+          StoreException.Category.WRONG_IDENTITY,
+          layout.directory()
+              + " is only one of a node's directories for segments; open the node's data directory");
+    }
+  }
+
   private void deleteScratchFiles() throws IOException {
     if (Files.isDirectory(layout.scratch())) {
       try (Stream<Path> files = Files.list(layout.scratch())) {
@@ -160,7 +197,8 @@ final class StoreOpener {
   }
 
   /// Creates an empty store. Its identity is written last, so a crash leaves none.
-  private void create(StoreTuning tuning) throws StoreException, IOException {
+  private void create(StoreTuning tuning, @Nullable StoreIncarnation owner)
+      throws StoreException, IOException {
     if (Files.isDirectory(layout.segments())) {
       try (Stream<Path> children = Files.list(layout.segments())) {
         if (children.findAny().isPresent()) {
@@ -179,8 +217,11 @@ final class StoreOpener {
     fences.save();
     disk.syncDirectory(layout.directory());
     StoreIncarnation drawn = new StoreIncarnation(new SecureRandom().nextLong());
-    disk.replace(
-        layout.meta(), new StoreMeta(drawn, tuning.format() == JournalFormat.WRITE_AHEAD).encode());
+    StoreMeta meta =
+        owner == null
+            ? new StoreMeta(drawn, tuning.format() == JournalFormat.WRITE_AHEAD)
+            : new StoreMeta(drawn, true, owner, List.of());
+    disk.replace(layout.meta(), meta.encode());
     disk.syncDirectory(layout.directory());
     LOG.atInfo()
         .addKeyValue("path", layout.directory())

@@ -35,7 +35,7 @@ public final class ChecksummedFile {
 
   /// What a file holds. The numbers are on disk.
   public enum Kind {
-    META(1, "store", 2),
+    META(1, "store", 3),
     DESCRIPTOR(2, "segment descriptor", 1),
     FOOTER(3, "segment footer", 1),
     MARKS(4, "marks file", 1),

@@ -3,23 +3,92 @@ package io.floe.storage.format;
 import io.floe.model.StoreIncarnation;
 import io.floe.storage.StoreException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
-/// The identity of a store (`store.meta`): its incarnation, 8 bytes. It is written last when a
-/// directory is made, so a directory that has it has everything.
+/// The identity of a store's directory (`store.meta`). It is written last when a directory is made,
+/// so a directory that has it has everything.
+///
+/// ```
+///   versions 1, 2   incarnation 8
+///   version 3       incarnation 8 | owner 8 | count 4 { incarnation 8 | length 4 | path }…
+/// ```
+///
+/// Version 3 is written only in a store with several directories. A release that knows of one
+/// directory therefore refuses each of them.
 ///
 /// @param isWriteAhead whether the store may use [io.floe.storage.JournalFormat#WRITE_AHEAD] and
-///   the [NewSegments] file. That is version 2 of this file, which releases up to 0.2.0 refuse
-public record StoreMeta(StoreIncarnation incarnation, boolean isWriteAhead) {
+///   the [NewSegments] file. That is version 2 or later, which releases up to 0.2.0 refuse
+/// @param owner the incarnation of the store's first directory, by which the cluster knows the
+///   store
+/// @param others in the first directory, all others that may hold segments
+public record StoreMeta(
+    StoreIncarnation incarnation,
+    boolean isWriteAhead,
+    StoreIncarnation owner,
+    List<Directory> others) {
+
+  /// Another directory of the store.
+  ///
+  /// @param path where it was last opened
+  public record Directory(StoreIncarnation incarnation, Path path) {}
+
+  public StoreMeta {
+    others = List.copyOf(others);
+  }
+
+  /// Of a store with one directory.
+  public StoreMeta(StoreIncarnation incarnation, boolean isWriteAhead) {
+    this(incarnation, isWriteAhead, incarnation, List.of());
+  }
+
+  public boolean isFirst() {
+    return owner.equals(incarnation);
+  }
+
+  /// Whether this directory is the whole store.
+  public boolean isAlone() {
+    return isFirst() && others.isEmpty();
+  }
+
   public byte[] encode() {
-    return ChecksummedFile.encode(
-        ChecksummedFile.Kind.META,
-        isWriteAhead ? 2 : 1,
-        ByteBuffer.allocate(8).putLong(incarnation.value()).array());
+    if (isAlone()) {
+      return ChecksummedFile.encode(
+          ChecksummedFile.Kind.META,
+          isWriteAhead ? 2 : 1,
+          ByteBuffer.allocate(8).putLong(incarnation.value()).array());
+    }
+    int sizeBytes = 20 + others.stream().mapToInt(other -> 12 + path(other).length).sum();
+    ByteBuffer payload = ByteBuffer.allocate(sizeBytes);
+    payload.putLong(incarnation.value()).putLong(owner.value()).putInt(others.size());
+    for (Directory other : others) {
+      byte[] path = path(other);
+      payload.putLong(other.incarnation.value()).putInt(path.length).put(path);
+    }
+    return ChecksummedFile.encode(ChecksummedFile.Kind.META, 3, payload.array());
+  }
+
+  private static byte[] path(Directory directory) {
+    return directory.path.toString().getBytes(StandardCharsets.UTF_8);
   }
 
   public static StoreMeta decode(byte[] file, Object name) throws StoreException {
     ByteBuffer payload = ChecksummedFile.decode(ChecksummedFile.Kind.META, file, name);
-    return new StoreMeta(
-        new StoreIncarnation(payload.getLong()), ChecksummedFile.version(file) == 2);
+    StoreIncarnation incarnation = new StoreIncarnation(payload.getLong());
+    int version = ChecksummedFile.version(file);
+    if (version < 3) {
+      return new StoreMeta(incarnation, version == 2);
+    }
+    StoreIncarnation owner = new StoreIncarnation(payload.getLong());
+    List<Directory> others = new ArrayList<>();
+    for (int left = payload.getInt(); left > 0; left--) {
+      StoreIncarnation other = new StoreIncarnation(payload.getLong());
+      byte[] path = new byte[payload.getInt()];
+      payload.get(path);
+      others.add(new Directory(other, Path.of(new String(path, StandardCharsets.UTF_8))));
+    }
+    return new StoreMeta(incarnation, true, owner, others);
   }
 }

@@ -1,6 +1,7 @@
 package io.floe.storage.write;
 
 import io.floe.model.SegmentId;
+import io.floe.storage.SegmentSpec;
 import io.floe.storage.StoreException;
 import io.floe.storage.read.StoredSegment;
 import java.util.Collection;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The segments of a store: each as readers see it and, if it is unsealed, either its [SegmentTail]
@@ -54,6 +56,13 @@ public final class HeldSegments {
 
   public Collection<Journaled> unsealed() {
     return unsealed.values();
+  }
+
+  public List<SegmentSpec> unsealedSpecs() {
+    return Stream.concat(
+            recovered.values().stream().map(found -> found.segment().spec()),
+            tails.values().stream().map(SegmentTail::spec))
+        .toList();
   }
 
   /// The digest of an unsealed segment at `offset`, if it is known without reading.

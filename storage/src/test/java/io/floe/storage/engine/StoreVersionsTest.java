@@ -81,7 +81,7 @@ class StoreVersionsTest {
           case CHECKPOINT -> layout.checkpoint();
           case NEW_SEGMENTS -> layout.newSegments();
         };
-    int supported = kind == Kind.META ? 2 : 1;
+    int supported = kind == Kind.META ? 3 : 1;
     setVersion(file, supported + 1);
 
     assertRefused(

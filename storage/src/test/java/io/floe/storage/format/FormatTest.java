@@ -13,6 +13,7 @@ import io.floe.storage.SegmentSpec;
 import io.floe.storage.StoreException;
 import io.floe.storage.io.StorageFile;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -71,6 +72,23 @@ class FormatTest {
     assertThat(StoreMeta.decode(bytes, "x").incarnation().value()).isEqualTo(0x0102030405060708L);
     assertThat(new StoreMeta(new StoreIncarnation(0x0102030405060708L), true).encode())
         .isEqualTo(envelope(2, 1, "0102030405060708"));
+  }
+
+  @Test
+  void writesTheDirectoriesOfAStore() throws Exception {
+    StoreIncarnation first = new StoreIncarnation(1);
+    StoreIncarnation second = new StoreIncarnation(2);
+    StoreMeta ofFirst =
+        new StoreMeta(first, true, first, List.of(new StoreMeta.Directory(second, Path.of("/b"))));
+    StoreMeta ofSecond = new StoreMeta(second, true, first, List.of());
+
+    assertThat(ofFirst.encode())
+        .isEqualTo(
+            envelope(3, 1, "00000000000000010000000000000001000000010000000000000002000000022f62"));
+    assertThat(ofSecond.encode())
+        .isEqualTo(envelope(3, 1, "0000000000000002000000000000000100000000"));
+    assertThat(StoreMeta.decode(ofFirst.encode(), "x")).isEqualTo(ofFirst);
+    assertThat(StoreMeta.decode(ofSecond.encode(), "x")).isEqualTo(ofSecond);
   }
 
   @Test
@@ -202,9 +220,9 @@ class FormatTest {
 
   @Test
   void refusesAnotherVersionAndAnotherKind() {
-    assertThatThrownBy(() -> StoreMeta.decode(envelope(3, 1, "0102030405060708"), "store.meta"))
+    assertThatThrownBy(() -> StoreMeta.decode(envelope(4, 1, "0102030405060708"), "store.meta"))
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("store.meta: store has format version 3")
+        .hasMessageContaining("store.meta: store has format version 4")
         .extracting(e -> ((StoreException) e).category())
         .isEqualTo(StoreException.Category.UNSUPPORTED_VERSION);
     assertThatThrownBy(() -> StoreMarks.decode(envelope(1, 1, "0102030405060708"), "marks"))

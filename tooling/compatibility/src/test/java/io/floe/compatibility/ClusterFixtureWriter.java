@@ -51,6 +51,9 @@ final class ClusterFixtureWriter implements AutoCloseable {
   /// The file of `floe metadata backup`, from level 2 on.
   static final String BACKUP = "metadata.backup";
 
+  /// The second directory of a single node, from format version 9 on.
+  static final String SECOND_DISK = "node-1-disk-2";
+
   private static final List<String> COMPRESSIONS = List.of("none", "gzip", "snappy", "lz4", "zstd");
 
   /// Low thresholds make a small directory hold a metadata snapshot and a group checkpoint.
@@ -87,6 +90,11 @@ final class ClusterFixtureWriter implements AutoCloseable {
       writer.secondRun(ending);
       Fixture.pack(directory, writer.contents, zip);
     }
+  }
+
+  /// The setting that spreads a single node's segments over two directories.
+  static String twoDisks(Path directory) {
+    return "floe.store.dirs=" + directory.resolve("node-1") + "," + directory.resolve(SECOND_DISK);
   }
 
   /// Leaves sealed segments, fences and epochs of an earlier process.
@@ -281,6 +289,9 @@ final class ClusterFixtureWriter implements AutoCloseable {
     }
     if (level >= 6) {
       settings.add("floe.topic-defaults.log.retention.hours=720");
+    }
+    if (addresses.size() == 1 && ConfigurationKeys.observe().contains("floe.store.dirs list")) {
+      settings.add(twoDisks(directory));
     }
     if (level >= 2) {
       settings.add("floe.gateway.listeners.external.listen-port=0");

@@ -21,6 +21,7 @@ import io.floe.model.security.ScramMechanism;
 import io.floe.model.security.UserRecord;
 import io.floe.security.authentication.ScramCredentials;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -70,6 +71,9 @@ final class StoredClusterTest {
     start.addAll(List.of("--kafka", "127.0.0.1:0", "--walrus", "127.0.0.1:0"));
     start.addAll(List.of("--data-dir", directory.resolve("node-1").toString()));
     NO_EXPIRY.forEach((key, value) -> start.addAll(List.of("--set", key + "=" + value)));
+    if (Files.exists(directory.resolve(ClusterFixtureWriter.SECOND_DISK))) {
+      start.addAll(List.of("--set", ClusterFixtureWriter.twoDisks(directory)));
+    }
     try (FloeProcess node = FloeProcess.floe(start)) {
       JsonNode ready = node.awaitReady();
       checkAndExtend(List.of(ready.path("kafka").asText()));

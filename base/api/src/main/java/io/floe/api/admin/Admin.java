@@ -99,8 +99,9 @@ public interface Admin {
   /// Succeeds if the cluster is at this level already.
   CompletionStage<AdminResult> finalizeUpgrade(Caller caller, int level, boolean validateOnly);
 
-  /// Measures the disk usage of this node. The stage fails if the file system does not answer.
-  CompletionStage<StoreUsage> storeUsage(Caller caller);
+  /// Measures each directory of this node's store. The stage fails if a file system does not
+  /// answer.
+  CompletionStage<List<StoreUsage>> storeUsage(Caller caller);
 
   // Segments and replicas
 

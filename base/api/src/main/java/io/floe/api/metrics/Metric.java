@@ -80,8 +80,14 @@ public enum Metric {
   STORE_SYNC_DURATION_SECONDS(Type.HISTOGRAM, "Duration of the sync of a group commit."),
   STORE_WRITTEN_BYTES_TOTAL(Type.COUNTER, "Bytes that the store wrote to disk."),
   STORE_INFLIGHT_BYTES(Type.GAUGE, "Bytes that the store has accepted and not yet made durable."),
-  DISK_FREE_BYTES(Type.GAUGE, "Space that the store can still use on its file system."),
-  DISK_SIZE_BYTES(Type.GAUGE, "Size of the store's file system."),
+  DISK_FREE_BYTES(Type.GAUGE, "Space that the store can still use on its file systems."),
+  DISK_SIZE_BYTES(Type.GAUGE, "Size of the store's file systems."),
+  STORE_DIR_FREE_BYTES(Type.GAUGE, "Free space on the file system of a directory.", "dir"),
+  STORE_DIR_SIZE_BYTES(Type.GAUGE, "Size of the file system of a directory.", "dir"),
+  STORE_DIR_REPLICAS(Type.GAUGE, "Segment replicas in a directory.", "dir"),
+  STORE_DIR_CORDONED(Type.GAUGE, "1 if a directory gets no new segments.", "dir"),
+  STORE_DIR_SYNC_DURATION_SECONDS(
+      Type.HISTOGRAM, "Duration of the sync of a group commit in a directory.", "dir"),
 
   // Replication
   PARTITIONS_LED(Type.GAUGE, "Partitions that this node leads."),

@@ -35,7 +35,9 @@ public enum PeerService {
   /// health report in the text of `ReportCodec`.
   NODE_FINDINGS(20, true),
   /// A node says that it is stopping, and should get no partition. Both messages are empty.
-  STOPPING(21, true);
+  STOPPING(21, true),
+  /// A node asks a segment's writer to roll it, because its replica must leave a disk.
+  ROLL(22, true);
 
   private final int code;
   private final boolean isUrgent;

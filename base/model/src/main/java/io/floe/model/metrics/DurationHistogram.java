@@ -57,6 +57,13 @@ public final class DurationHistogram {
     cells[SUM].add(Math.max(0, nanos));
   }
 
+  /// Counts the durations of another histogram.
+  public void add(DurationHistogram other) {
+    for (int i = 0; i < cells.length; i++) {
+      cells[i].add(other.cells[i].sum());
+    }
+  }
+
   /// The number of durations in each bucket, not cumulative.
   public long[] counts() {
     long[] counts = new long[SUM];

@@ -270,7 +270,7 @@ public final class GuardedAdmin implements Admin {
   }
 
   @Override
-  public CompletionStage<StoreUsage> storeUsage(Caller caller) {
+  public CompletionStage<List<StoreUsage>> storeUsage(Caller caller) {
     return report(caller, admin::storeUsage);
   }
 

@@ -76,6 +76,10 @@ final class ClusterAdminTest {
     assertThat(requireNonNull(replicas.get(new TopicPartition("a", 1))).size())
         .isEqualTo(batch.sizeInBytes());
     assertThat(requireNonNull(replicas.get(new TopicPartition("a", 0))).size()).isZero();
+    assertThat(dir.isCordoned()).isFalse();
+    assertThat(dirs.get("/old").isCordoned()).isTrue();
+    assertThat(dirs.get("/old").replicaInfos()).isEmpty();
+    assertThat(dirs.get("/new").replicaInfos()).isEmpty();
   }
 
   @Test

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
@@ -28,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// DescribeLogDirs: what the replicas in this node's store take. A partition's size is the sum of
-/// its segments that have a replica here, whether this node is among the replicas of the last one
-/// or not.
+/// DescribeLogDirs: what the replicas in each directory of this node's store take. A partition is
+/// listed in every directory that has some of its segments, with their size, whether this node is
+/// among the replicas of the last one or not.
 ///
 /// Thread-safety: stateless; the response, which covers every segment, is built on a reader thread.
 public final class LogDirsRequests {
@@ -66,15 +67,34 @@ public final class LogDirsRequests {
                 }));
   }
 
-  private void answer(Call<DescribeLogDirsRequest> call, StoreUsage usage) {
+  private void answer(Call<DescribeLogDirsRequest> call, List<StoreUsage> usages) {
     DescribeLogDirsResponseData data = new DescribeLogDirsResponseData();
-    data.results().add(described(usage, call.request().data().topics()));
+    StoreUsage first = usages.stream().filter(each -> !each.isCordoned()).findFirst().orElse(null);
+    for (StoreUsage usage : usages) {
+      // An assigned partition that has no segment here yet is listed once, as an empty log.
+      Predicate<PartitionRecord> isListedEmpty =
+          usage.equals(first) ? partition -> isAssignedButEmpty(partition, usages) : _ -> false;
+      DescribeLogDirsResult result =
+          described(usage, call.request().data().topics(), isListedEmpty);
+      data.results().add(result.setIsCordoned(usage.isCordoned()));
+    }
     call.answer(new DescribeLogDirsResponse(data));
+  }
+
+  private boolean isAssignedButEmpty(PartitionRecord partition, List<StoreUsage> usages) {
+    return partition.last().replicas().stream().anyMatch(each -> each.node().equals(log.nodeId()))
+        && partition.chain().stream()
+            .noneMatch(
+                segment ->
+                    usages.stream()
+                        .anyMatch(each -> each.segmentBytes().containsKey(segment.id())));
   }
 
   /// @param wanted null for all
   private DescribeLogDirsResult described(
-      StoreUsage usage, @Nullable DescribableLogDirTopicCollection wanted) {
+      StoreUsage usage,
+      @Nullable DescribableLogDirTopicCollection wanted,
+      Predicate<PartitionRecord> isListedEmpty) {
     DescribeLogDirsResult result =
         new DescribeLogDirsResult()
             .setLogDir(usage.directory().toAbsolutePath().toString())
@@ -82,7 +102,7 @@ public final class LogDirsRequests {
             .setUsableBytes(usage.usableBytes());
     for (TopicRecord topic : topics(wanted)) {
       List<DescribeLogDirsPartition> partitions =
-          partitions(usage.segmentBytes(), topic, isWanted(wanted, topic.name()));
+          partitions(usage.segmentBytes(), topic, isWanted(wanted, topic.name()), isListedEmpty);
       if (!partitions.isEmpty()) {
         result
             .topics()
@@ -122,17 +142,18 @@ public final class LogDirsRequests {
     return indexes::containsKey;
   }
 
-  private List<DescribeLogDirsPartition> partitions(
-      Map<?, Long> segmentBytes, TopicRecord topic, IntPredicate isWanted) {
+  private static List<DescribeLogDirsPartition> partitions(
+      Map<?, Long> segmentBytes,
+      TopicRecord topic,
+      IntPredicate isWanted,
+      Predicate<PartitionRecord> isListedEmpty) {
     List<DescribeLogDirsPartition> partitions = new ArrayList<>();
     for (PartitionRecord partition : topic.partitions()) {
       if (!isWanted.test(partition.index())) {
         continue;
       }
       long bytes = 0;
-      boolean isHere =
-          partition.last().replicas().stream()
-              .anyMatch(replica -> replica.node().equals(log.nodeId()));
+      boolean isHere = false;
       for (SegmentRecord segment : partition.chain()) {
         Long its = segmentBytes.get(segment.id());
         if (its != null) {
@@ -140,7 +161,7 @@ public final class LogDirsRequests {
           isHere = true;
         }
       }
-      if (isHere) {
+      if (isHere || isListedEmpty.test(partition)) {
         partitions.add(
             new DescribeLogDirsPartition()
                 .setPartitionIndex(partition.index())
