@@ -1,6 +1,5 @@
 package io.floe.storage.engine;
 
-import java.util.Objects;
 import io.floe.model.SegmentId;
 import io.floe.storage.StoreException;
 import io.floe.storage.engine.MemberStore.Role;
@@ -8,6 +7,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

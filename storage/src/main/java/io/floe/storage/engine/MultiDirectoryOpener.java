@@ -12,7 +12,6 @@ import io.floe.storage.StoreSettings;
 import io.floe.storage.StoreTuning;
 import io.floe.storage.engine.MemberStore.Role;
 import io.floe.storage.files.OpenFileBudget;
-import io.floe.storage.format.StoreMeta;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.write.Disk;
 import java.io.IOException;

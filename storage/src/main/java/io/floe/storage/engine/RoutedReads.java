@@ -13,7 +13,7 @@ final class RoutedReads implements SegmentReads {
   private final SegmentLocations locations;
 
   @FunctionalInterface
-  private interface Read<T extends @Nullable Object> {
+  interface Read<T extends @Nullable Object> {
     T from(SegmentReads reads) throws StoreException;
   }
 
@@ -21,8 +21,7 @@ final class RoutedReads implements SegmentReads {
     this.locations = locations;
   }
 
-  private <T extends @Nullable Object> T route(SegmentId segment, Read<T> read)
-      throws StoreException {
+  <T extends @Nullable Object> T route(SegmentId segment, Read<T> read) throws StoreException {
     MemberStore holder = locations.holder(segment);
     if (holder == null) {
       throw new StoreException(

@@ -77,7 +77,9 @@ final class StoreOpener {
     this.layout = layout;
     this.disk = disk;
     this.backlog = new Backlog(settings.inflightBytesMax(), settings.writeBackBytes());
-    this.pool = new ChunkPool(settings.tailCacheBytes(), backlog::journaledBytes);
+    this.pool =
+        new ChunkPool(
+            settings.tailCacheBytes(), settings.writeBackBytes(), backlog::journaledBytes);
     this.marks = new MarkTable(layout, disk);
     this.fences = new FenceTable(layout, disk);
   }

@@ -3,7 +3,6 @@ package io.floe.storage.files;
 import io.floe.storage.StoreException;
 import io.floe.storage.format.StoreLayout;
 import io.floe.storage.io.StorageFile;
-import io.floe.storage.io.StorageIo;
 import io.floe.storage.write.DataFiles;
 import io.floe.storage.write.Disk;
 import io.floe.storage.write.SegmentTail;
@@ -92,8 +91,7 @@ public final class DataFileOpener implements DataFiles, MaintenanceThread.Duty {
   private void openNow(Request request) {
     closeQueued();
     try {
-      request.done.complete(
-          disk.openBlocks(layout.log(request.tail.spec().id()), StorageIo.Mode.WRITE));
+      request.done.complete(disk.openCached(layout.log(request.tail.spec().id())));
     } catch (StoreException e) {
       request.done.completeExceptionally(e);
     }

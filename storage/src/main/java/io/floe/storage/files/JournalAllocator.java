@@ -31,6 +31,8 @@ public final class JournalAllocator implements MaintenanceThread.Duty {
   /// The thread's other work waits for one step.
   private static final long STEP_BYTES = 2 << 20;
 
+  private static final long GROWING_MILLIS = 20;
+
   /// The load enlarges the journal only while it is a small part of the free space.
   private static final int FREE_SHARE = 16;
 
@@ -42,6 +44,10 @@ public final class JournalAllocator implements MaintenanceThread.Duty {
   private final Collection<Journaled> unsealed;
   private final long sizeBytesMax;
   private long retryNanos = System.nanoTime();
+
+  /// Unless appends wait for it, the next step waits until the journal has written as much as the
+  /// last step did. So the growth ends with the load that asked for it, and delays no other.
+  private long dueJournalBytes;
 
   public JournalAllocator(
       StoreLayout layout,
@@ -71,19 +77,28 @@ public final class JournalAllocator implements MaintenanceThread.Duty {
     }
   }
 
-  @Override
-  public void poll() throws StoreException, IOException {
+  private boolean isTooSmall() {
     long wantedBytes = Math.min(sizeBytesMax, appends.checkpointSegments() * SEGMENT_BYTES);
     // Earlier releases read the whole journal into memory.
-    if (wantedBytes < journal.capacityBytes() + STEP_BYTES
-        || appends.format() != JournalFormat.WRITE_AHEAD
+    return wantedBytes >= journal.capacityBytes() + STEP_BYTES
+        && appends.format() == JournalFormat.WRITE_AHEAD;
+  }
+
+  @Override
+  public long intervalMillis() {
+    return isTooSmall() ? GROWING_MILLIS : MaintenanceThread.IDLE_MILLIS;
+  }
+
+  @Override
+  public void poll() throws StoreException, IOException {
+    if (!isTooSmall()
         || thread.isStopping()
+        || (journal.writtenBytes() < dueJournalBytes && !appends.isJournalFull())
         || System.nanoTime() - retryNanos < 0) {
       return;
     }
-    if (tryStep()) {
-      thread.wakeUp();
-    } else {
+    dueJournalBytes = journal.writtenBytes() + 2 * STEP_BYTES;
+    if (!tryStep()) {
       retryNanos = System.nanoTime() + MaintenanceThread.IDLE_MILLIS * 1_000_000;
     }
   }

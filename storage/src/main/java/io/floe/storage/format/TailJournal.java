@@ -56,7 +56,7 @@ public final class TailJournal {
   private long generation;
   private long group;
   private long position;
-  private long writtenBytes;
+  private volatile long writtenBytes;
   private boolean isFirst;
   private int unsyncedGroups;
 
@@ -128,7 +128,7 @@ public final class TailJournal {
     return generation;
   }
 
-  /// The size of all frames since the store was opened.
+  /// The size of all frames since the store was opened. Any thread.
   public long writtenBytes() {
     return writtenBytes;
   }
@@ -186,7 +186,8 @@ public final class TailJournal {
   /// Says that the frame is written.
   public void written(long frameSize) {
     position += frameSize;
-    writtenBytes += frameSize;
+    long total = writtenBytes + frameSize;
+    writtenBytes = total;
     isFirst = false;
     unsyncedGroups++;
   }

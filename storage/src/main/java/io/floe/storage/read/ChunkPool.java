@@ -1,7 +1,9 @@
 package io.floe.storage.read;
 
+import static io.floe.storage.read.ChunkAllocator.SIZE_CLASSES;
+import static io.floe.storage.read.ChunkAllocator.sizeBytes;
+
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.function.LongSupplier;
@@ -11,77 +13,67 @@ import org.jspecify.annotations.Nullable;
 /// chunks when there is more than the budget. Bytes that only the journal has do not count, because
 /// they have a budget of their own.
 ///
-/// Memory comes from direct buffers, which only the collector frees, and the collector does not
-/// count what lies outside of the heap: a node would grow with each topic that it deletes. So the
-/// pool keeps what comes back, up to a quarter more than the budget in all.
+/// The pool keeps the memory that comes back, up to both budgets and a quarter of the first.
 ///
 /// Thread-safety: any thread. Lock order: a cache's lock may be held when this one is taken, never
 /// the other way round.
 public final class ChunkPool {
-  /// Sizes that chunks grow through as a segment grows: small topics cost kilobytes.
-  private static final int[] SIZES = {4 << 10, 16 << 10, 64 << 10, 256 << 10, 1 << 20};
-
   private final long budgetBytes;
   private final LongSupplier journaledBytes;
-  private final ArrayDeque<TailChunk>[] free = newQueues();
+  private final long heldBytesMax;
+  private final ChunkAllocator allocator = new ChunkAllocator(this);
 
   /// Full and durable chunks that somebody holds, oldest first.
   private final SequencedSet<TailChunk> evictable = new LinkedHashSet<>();
 
   private long usedBytes;
   private long evictableBytes;
-  private long freeBytes;
 
-  /// Memory that was ever asked for, also what the collector has by now.
-  private long allocatedBytes;
-
-  public ChunkPool(long budgetBytes, LongSupplier journaledBytes) {
+  public ChunkPool(long budgetBytes, long journaledBytesMax, LongSupplier journaledBytes) {
     this.journaledBytes = journaledBytes;
     this.budgetBytes = budgetBytes;
-  }
-
-  @SuppressWarnings({"unchecked", "rawtypes"})
-  private static ArrayDeque<TailChunk>[] newQueues() {
-    ArrayDeque<TailChunk>[] queues = new ArrayDeque[SIZES.length];
-    for (int i = 0; i < queues.length; i++) {
-      queues[i] = new ArrayDeque<>();
-    }
-    return queues;
+    // As a double, because either budget may stand for "unlimited".
+    this.heldBytesMax = (long) (1.25 * (double) budgetBytes + (double) journaledBytesMax);
   }
 
   /// A chunk for `position`, sized by how far the segment has come, and smaller when many segments
   /// share the budget.
   TailChunk take(TailCache owner, long position, int neededBytes) {
     int sizeClass = 0;
-    while (sizeClass < SIZES.length - 1
-        && (SIZES[sizeClass] < position || SIZES[sizeClass] < neededBytes)) {
+    while (sizeClass < SIZE_CLASSES - 1 && sizeBytes(sizeClass) < Math.max(position, neededBytes)) {
       sizeClass++;
     }
     TailChunk chunk;
-    synchronized (this) {
-      // A chunk that is not full cannot be evicted: large ones for thousands of segments that are
-      // appended to would take gigabytes. They get at most half of the budget, or full chunks would
-      // be evicted before followers and consumers have read them. Each takes a quarter of the rest.
-      long pinnedBytes = countedBytes() - evictableBytes;
-      while (sizeClass > 0
-          && 4L * SIZES[sizeClass - 1] >= neededBytes
-          && pinnedBytes + 4L * SIZES[sizeClass] > budgetBytes / 2) {
-        sizeClass--;
+    while ((chunk = tryTake(sizeClass, neededBytes)) == null) {
+      // Outside the lock, because it clears the memory.
+      ByteBuffer slab = ByteBuffer.allocateDirect(ChunkAllocator.SLAB_BYTES);
+      synchronized (this) {
+        allocator.addSlab(slab, owner);
       }
-      chunk = free[sizeClass].pollLast();
-      usedBytes += SIZES[sizeClass];
-      if (chunk != null) {
-        freeBytes -= SIZES[sizeClass];
-      } else {
-        allocatedBytes += SIZES[sizeClass];
-        makeRoom();
-      }
-    }
-    if (chunk == null) {
-      chunk = new TailChunk(this, ByteBuffer.allocateDirect(SIZES[sizeClass]), owner);
     }
     chunk.assign(owner, position);
     trim();
+    return chunk;
+  }
+
+  private synchronized @Nullable TailChunk tryTake(int wantedClass, int neededBytes) {
+    // A chunk that is not full cannot be evicted: large ones for thousands of segments that are
+    // appended to would take gigabytes. They get at most half of the budget, or full chunks would
+    // be evicted before followers and consumers have read them. Each takes a quarter of the rest.
+    long pinnedBytes = countedBytes() - evictableBytes;
+    int sizeClass = wantedClass;
+    while (sizeClass > 0
+        && 4L * sizeBytes(sizeClass - 1) >= neededBytes
+        && pinnedBytes + 4L * sizeBytes(sizeClass) > budgetBytes / 2) {
+      sizeClass--;
+    }
+    TailChunk chunk = allocator.take(sizeClass);
+    if (chunk == null && allocator.heldBytes() >= heldBytesMax) {
+      chunk = allocator.takeSmaller(sizeClass);
+    }
+    if (chunk != null) {
+      usedBytes += chunk.sizeBytes();
+    }
     return chunk;
   }
 
@@ -90,27 +82,13 @@ public final class ChunkPool {
     if (evictable.remove(chunk)) {
       evictableBytes -= chunk.sizeBytes();
     }
-    for (int i = 0; i < SIZES.length; i++) {
-      if (SIZES[i] == chunk.sizeBytes()) {
-        free[i].addLast(chunk);
-        freeBytes += chunk.sizeBytes();
-      }
-    }
-    makeRoom();
+    allocator.giveBack(chunk);
+    // Some slack, or a pool beyond its bound would drop and allocate slabs in turn.
+    allocator.shrinkTo(Math.max(heldBytesMax, usedBytes + 2L * ChunkAllocator.SLAB_BYTES));
   }
 
   private long countedBytes() {
     return usedBytes - journaledBytes.getAsLong();
-  }
-
-  /// Drops free chunks, large ones first, until used and free ones together keep to their bound.
-  private void makeRoom() {
-    for (int i = SIZES.length - 1; i >= 0; i--) {
-      while (countedBytes() + freeBytes > budgetBytes + budgetBytes / 4 && !free[i].isEmpty()) {
-        free[i].removeFirst();
-        freeBytes -= SIZES[i];
-      }
-    }
   }
 
   /// Says that a chunk is full and durable: it may be evicted when its turn comes.
@@ -150,10 +128,10 @@ public final class ChunkPool {
 
   /// Used and free.
   synchronized long heldBytes() {
-    return usedBytes + freeBytes;
+    return allocator.heldBytes();
   }
 
   synchronized long allocatedBytes() {
-    return allocatedBytes;
+    return allocator.allocatedBytes();
   }
 }

@@ -1,7 +1,10 @@
 package io.floe.storage.read;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Memory that mirrors a range of a segment file. It holds the bytes until the file has them, and
 /// serves readers while they are recent.
@@ -15,6 +18,12 @@ public final class TailChunk {
   /// Big-endian, for absolute access only.
   public final ByteBuffer bytes;
 
+  /// The chunk that this one is a part of; null for a slab.
+  final @Nullable TailChunk whole;
+
+  /// Empty until it is first split. Guarded by the pool.
+  private List<TailChunk> parts = List.of();
+
   private final ChunkPool pool;
   private final AtomicInteger holders = new AtomicInteger();
   private long position;
@@ -25,10 +34,24 @@ public final class TailChunk {
   /// Counts how often the memory was handed out.
   private volatile long assignment;
 
-  TailChunk(ChunkPool pool, ByteBuffer bytes, TailCache owner) {
+  TailChunk(ChunkPool pool, ByteBuffer bytes, TailCache owner, @Nullable TailChunk whole) {
+    this.whole = whole;
     this.pool = pool;
     this.bytes = bytes;
     this.owner = owner;
+  }
+
+  /// The equal parts of its memory; always the same ones.
+  List<TailChunk> parts(int count) {
+    if (parts.isEmpty()) {
+      int partBytes = sizeBytes() / count;
+      parts =
+          IntStream.range(0, count)
+              .mapToObj(
+                  i -> new TailChunk(pool, bytes.slice(i * partBytes, partBytes), owner, this))
+              .toList();
+    }
+    return parts;
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // One thread at a time: nobody else holds it.

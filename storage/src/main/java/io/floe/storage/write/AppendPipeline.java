@@ -134,6 +134,11 @@ public final class AppendPipeline {
     return writeBack.checkpointSegments();
   }
 
+  /// Whether appends wait for room in the journal.
+  public boolean isJournalFull() {
+    return commit.isFull();
+  }
+
   public StoreStatistics statistics() {
     return new StoreStatistics(
         thread.device().writtenBytes(), backlog.inflightBytes(), commit.syncDurations());

@@ -135,7 +135,8 @@ final class CommitState {
     return (int) sizeBytes;
   }
 
-  private boolean takesAppends() {
+  /// Whether new bytes go into the journal, and so wait for no flush.
+  boolean takesAppends() {
     return !wantsBypass && !isBypassing;
   }
 

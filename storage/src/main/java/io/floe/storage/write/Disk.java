@@ -66,6 +66,16 @@ public final class Disk {
     }
   }
 
+  /// Opens a data file for flushes, which go through the page cache so that readers find them
+  /// there.
+  public StorageFile openCached(Path path) throws StoreException {
+    try {
+      return io.open(path, StorageIo.Mode.WRITE, false);
+    } catch (IOException e) {
+      throw failed("open", path, e);
+    }
+  }
+
   private StorageFile open(Path path, StorageIo.Mode mode) throws IOException {
     StorageFile file = io.open(path, mode, true);
     if (file.alignmentBytes() > BLOCK_BYTES) {

@@ -16,9 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Submits the writes and the sync of each [Flush].
 ///
-/// The bytes are copied into buffers of whole blocks. A writer keeps appending to its last block,
-/// and memory must not change during a direct write: btrfs and disks with integrity metadata
-/// compute a checksum first and transfer afterwards.
+/// The bytes are copied into buffers of whole blocks, so that one write takes several chunks and
+/// the kernel never reads a block to complete it.
 ///
 /// Errors: a write without space ends the attempt with [Flush#shortage]. Any other failure fails
 /// the store.
@@ -32,7 +31,7 @@ final class FlushTransfers {
   private static final int LARGE_BUFFER_BYTES = 1 << 20;
 
   /// A sync of the journal waits for the writes that the disk has in hand.
-  private static final int WRITE_BACK_BYTES_MAX = 2 * Disk.PIECE_BYTES;
+  private static final int WRITE_BACK_BYTES_MAX = 4 << 20;
 
   /// @param buffer null for a sync
   private record Operation(
@@ -69,6 +68,8 @@ final class FlushTransfers {
   private final ArrayDeque<Flush> ended = new ArrayDeque<>();
   private final Long2ObjectHashMap<Operation> running = new Long2ObjectHashMap<>();
   private long count;
+
+  /// Of the write-backs that have begun to write and are not synced yet.
   private long writeBackBytes;
 
   /// @param bufferBytes about the most memory to allocate
@@ -108,21 +109,27 @@ final class FlushTransfers {
       Flush flush = toSync.remove();
       device.sync(Objects.requireNonNull(flush.file), begin(new Operation(flush, 0, 0, null)));
     }
-    while (tryWrite(bypasses, LARGE_BUFFER_BYTES)) {
+    while (tryWrite(bypasses)) {
       // Acknowledgements wait for these.
     }
-    while (writeBackBytes < WRITE_BACK_BYTES_MAX && tryWrite(writeBacks, Disk.PIECE_BYTES)) {
+    while (mayWriteBack() && tryWrite(writeBacks)) {
       // These take what is left.
     }
   }
 
-  private boolean tryWrite(ArrayDeque<Flush> queue, int sizeBytesMax) {
+  private boolean mayWriteBack() {
+    Flush next = writeBacks.peek();
+    return next != null
+        && (writeBackBytes < WRITE_BACK_BYTES_MAX || next.submittedPosition > next.from);
+  }
+
+  private boolean tryWrite(ArrayDeque<Flush> queue) {
     Flush flush = queue.peek();
     if (flush == null || running.size() == inFlightMax) {
       return false;
     }
     long from = flush.submittedPosition;
-    long to = Math.min(flush.to, from + sizeBytesMax);
+    long to = Math.min(flush.to, from + LARGE_BUFFER_BYTES);
     int sizeBytes = (int) AlignedMemory.roundUp(to - from, Disk.BLOCK_BYTES);
     ByteBuffer buffer = buffersFor(sizeBytes).take();
     if (buffer == null) {
@@ -136,8 +143,8 @@ final class FlushTransfers {
     if (to == flush.to) {
       queue.remove();
     }
-    if (!flush.isBypass) {
-      writeBackBytes += sizeBytes;
+    if (!flush.isBypass && from == flush.from) {
+      writeBackBytes += flush.sizeBytes();
     }
     long operation = begin(new Operation(flush, from, sizeBytes, buffer));
     device.write(Objects.requireNonNull(flush.file), from, blocks, operation);
@@ -162,13 +169,10 @@ final class FlushTransfers {
       if (result < 0) {
         failStore.accept(StoreThread.fatal("sync", file, 0, result));
       }
-      ended.add(flush);
+      end(flush);
       return;
     }
     buffersFor(operation.sizeBytes).free.add(operation.buffer);
-    if (!flush.isBypass) {
-      writeBackBytes -= operation.sizeBytes;
-    }
     if (result == -Errno.ENOSPC || result == -Errno.EDQUOT) {
       flush.shortage = Disk.failed("write", file.path(), result);
       flush.submittedPosition = flush.to;
@@ -177,7 +181,18 @@ final class FlushTransfers {
       failStore.accept(StoreThread.fatal("write", file, operation.position, result));
     }
     if (--flush.writesInFlight == 0 && flush.submittedPosition == flush.to) {
-      (flush.isSynced && flush.shortage == null ? toSync : ended).add(flush);
+      if (flush.isSynced && flush.shortage == null) {
+        toSync.add(flush);
+      } else {
+        end(flush);
+      }
     }
+  }
+
+  private void end(Flush flush) {
+    if (!flush.isBypass) {
+      writeBackBytes -= flush.sizeBytes();
+    }
+    ended.add(flush);
   }
 }

@@ -27,7 +27,8 @@ import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 /// groups grow with the load.
 ///
 /// When the journal's file is full, the other one is reused, but only once [WriteBack] no longer
-/// needs it. Until then appends wait, and only releases are committed.
+/// needs it. Until then, or until the files have grown, appends wait and only releases are
+/// committed.
 ///
 /// Thread-safety: the first group of methods any thread; the rest the store thread.
 final class GroupCommit {
@@ -70,7 +71,10 @@ final class GroupCommit {
   private boolean isInFlight;
 
   /// Whether something did not fit into the active file.
-  private boolean isFull;
+  private volatile boolean isFull;
+
+  /// The size of the files when the last frame was made.
+  private long drainedCapacityBytes;
 
   private final List<SegmentTail> group = new ArrayList<>();
   private final List<Release> groupReleases = new ArrayList<>();
@@ -114,6 +118,11 @@ final class GroupCommit {
     deferred.request(done);
   }
 
+  /// Whether appends wait for room in the journal.
+  boolean isFull() {
+    return isFull;
+  }
+
   DurationHistogram syncDurations() {
     return syncDurations;
   }
@@ -149,8 +158,13 @@ final class GroupCommit {
   private boolean hasFrame() {
     return isFull
         ? !writeBack.needs(lastGenerationToFree())
+            || hasGrown()
             || (!releases.isEmpty() && journal.roomBytes() > 0)
         : hasQueued();
+  }
+
+  private boolean hasGrown() {
+    return journal.capacityBytes() > drainedCapacityBytes;
   }
 
   /// Earlier releases read only the newest generation, so for them the active one must be free too.
@@ -167,6 +181,9 @@ final class GroupCommit {
         return;
       }
       journal.switchFiles();
+      writeBack.generationBegan();
+      isFull = false;
+    } else if (isFull && hasGrown()) {
       isFull = false;
     }
     if (hasFrame() && drain()) {
@@ -198,6 +215,7 @@ final class GroupCommit {
   private boolean drain() {
     gather();
     groupStartNanos = System.nanoTime();
+    drainedCapacityBytes = journal.capacityBytes();
     ByteBuffer records = journal.begin(0);
     if (journal.isFirst()) {
       for (Journaled each : unsealed) {

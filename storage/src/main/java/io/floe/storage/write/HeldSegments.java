@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
@@ -82,7 +81,8 @@ public final class HeldSegments {
   }
 
   public List<SegmentId> ids() {
-    return List.copyOf(new TreeSet<>(stored.keySet()));
+    // Not through a sorted copy, which fails if a segment is removed meanwhile.
+    return List.copyOf(stored.keySet());
   }
 
   /// Sealed segments, at opening.

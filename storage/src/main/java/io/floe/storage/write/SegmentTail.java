@@ -217,9 +217,7 @@ public final class SegmentTail implements OpenSegment, Journaled {
         return Space.FAILED;
       }
       // Recovery writes go on: a partition needs its seal to move to a node with space.
-      if ((spaceReserve.shortage() != null || appends.shortage() != null)
-          && attempt == NORMAL
-          && !mayUseReserve) {
+      if (attempt == NORMAL && lacksSpace()) {
         return Space.NO_SPACE;
       }
       lastUseNanos = System.nanoTime();
@@ -237,6 +235,13 @@ public final class SegmentTail implements OpenSegment, Journaled {
       preparer.accept(this);
     }
     return answer;
+  }
+
+  /// The reserve is no help to appends that would wait behind a flush without space.
+  private boolean lacksSpace() {
+    return mayUseReserve
+        ? appends.shortage() != null && !commits.takesAppends()
+        : appends.shortage() != null || spaceReserve.shortage() != null;
   }
 
   @Override

@@ -19,8 +19,7 @@ import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 /// Large appends, and segments that a caller waits for, are flushed at once. The other dirty
 /// segments form a queue, and the oldest are flushed when
 ///
-/// - their records lie almost a whole journal file behind, so that the other file is free by the
-///   time that the active one is full (the *checkpoint*);
+/// - the checkpoint wants them (see [DirtySegments]);
 /// - the journaled bytes near their limit; or
 /// - they have been dirty for [StoreTuning#writeBackNanos()].
 ///
@@ -30,23 +29,17 @@ final class WriteBack {
   /// A segment with this many journaled bytes gains nothing from waiting for more.
   private static final int SEGMENT_BYTES_MAX = 1 << 20;
 
-  /// The queue is flushed in rounds of up to this size, whose syncs share the file system's work.
+  /// The queue is flushed in rounds of up to this size, which share the syncs that create files.
   private static final int ROUND_SEGMENTS = 64;
-
-  private static final int ROUND_BYTES = 4 << 20;
-
-  /// When a segment became dirty.
-  private record Since(long generation, long journalBytes, long nanos) {}
 
   private final TailJournal journal;
   private final Backlog backlog;
   private final Flushes flushes;
-  private final long writeBackNanos;
   private final ManyToOneConcurrentLinkedQueue<SegmentTail> offered =
       new ManyToOneConcurrentLinkedQueue<>();
 
-  /// Segments with bytes that no running flush will sync, oldest first.
-  private final SequencedMap<SegmentTail, Since> dirty = new LinkedHashMap<>();
+  /// Segments with bytes that no running flush will sync.
+  private final DirtySegments<SegmentTail> dirty;
 
   /// Those of them that acknowledged unsynced writes of their file, and when the first one began.
   private final SequencedMap<SegmentTail, Long> unsynced = new LinkedHashMap<>();
@@ -63,8 +56,6 @@ final class WriteBack {
   /// Flushes that no acknowledgement waits for.
   private int writeBacks;
 
-  private long writeBackBytes;
-
   /// Commit groups wait until this generation is free.
   private long hurriedGeneration = -1;
 
@@ -75,7 +66,7 @@ final class WriteBack {
     this.journal = journal;
     this.backlog = backlog;
     this.flushes = flushes;
-    this.writeBackNanos = writeBackNanos;
+    this.dirty = new DirtySegments<>(writeBackNanos, journal.generation(), System.nanoTime());
   }
 
   // Any thread.
@@ -85,25 +76,24 @@ final class WriteBack {
     offered.offer(tail);
   }
 
-  /// How many segments were dirty when the size of the journal last forced a flush.
+  /// How many segments the running checkpoint flushes early because the journal is too small.
   int checkpointSegments() {
     return checkpointSegments;
   }
 
   // The store thread.
 
+  /// The journal has switched files.
+  void generationBegan() {
+    checkpointSegments = dirty.generationBegan(journal.generation(), System.nanoTime());
+  }
+
   /// A commit group has ended with records of the segment.
   void committed(SegmentTail tail, long nowNanos) {
     if (tail.isDirty()) {
-      markDirty(tail, nowNanos);
+      dirty.add(tail, nowNanos);
     }
     queueIfWanted(tail);
-  }
-
-  private void markDirty(SegmentTail tail, long nowNanos) {
-    if (!dirty.containsKey(tail)) {
-      dirty.put(tail, new Since(journal.generation(), journal.writtenBytes(), nowNanos));
-    }
   }
 
   private void queueIfWanted(SegmentTail tail) {
@@ -147,7 +137,7 @@ final class WriteBack {
 
   /// Whether a data file depends on this generation of the journal or an older one.
   boolean needs(long generation) {
-    if (!dirty.isEmpty() && dirty.firstEntry().getValue().generation <= generation) {
+    if (dirty.needs(generation)) {
       return true;
     }
     for (Flush flush : flushes.running()) {
@@ -161,6 +151,7 @@ final class WriteBack {
   /// Frees the generations up to this one as fast as it can.
   void hurry(long generation) {
     hurriedGeneration = generation;
+    checkpointSegments = dirty.inherited();
   }
 
   /// Starts the flushes that are due and have room.
@@ -197,7 +188,7 @@ final class WriteBack {
   }
 
   private boolean hasRoomForWriteBack() {
-    return flushes.hasRoom() && writeBacks < ROUND_SEGMENTS && writeBackBytes < ROUND_BYTES;
+    return flushes.hasRoom() && writeBacks < ROUND_SEGMENTS;
   }
 
   private void startWriteBack(SegmentTail tail) {
@@ -228,10 +219,7 @@ final class WriteBack {
   }
 
   private void startRound() {
-    if (isCheckpointDue(dirty.firstEntry().getValue())) {
-      checkpointSegments = dirty.size();
-    }
-    List<SegmentTail> oldest = dirty.keySet().stream().limit(ROUND_SEGMENTS).toList();
+    List<SegmentTail> oldest = dirty.oldest(ROUND_SEGMENTS);
     for (int i = 0; i < oldest.size() && hasRoomForWriteBack(); i++) {
       SegmentTail tail = oldest.get(i);
       if (i == 0 && flushes.isRunning(tail)) {
@@ -242,29 +230,19 @@ final class WriteBack {
     }
   }
 
-  private boolean isCheckpointDue(Since since) {
-    return journal.writtenBytes() - since.journalBytes > journal.capacityBytes() / 4 * 3;
-  }
-
   private long nanosUntilRoundIsDue(long maxNanos) {
-    if (dirty.isEmpty()
-        || !flushes.hasRoom()
-        || writeBacks > ROUND_SEGMENTS / 2
-        || writeBackBytes > ROUND_BYTES / 2) {
+    if (dirty.isEmpty() || !flushes.hasRoom() || writeBacks > ROUND_SEGMENTS / 2) {
       return maxNanos;
     }
-    Map.Entry<SegmentTail, Since> oldest = dirty.firstEntry();
-    if (flushes.isRunning(oldest.getKey()) && waiters.containsKey(oldest.getKey())) {
+    if (flushes.isRunning(dirty.oldest()) && waiters.containsKey(dirty.oldest())) {
       // The round begins when that flush has ended.
       return maxNanos;
     }
-    Since since = oldest.getValue();
-    boolean isDue =
-        isDraining
-            || since.generation <= hurriedGeneration
-            || isCheckpointDue(since)
-            || backlog.isWriteBackDue();
-    return isDue ? 0 : Math.clamp(writeBackNanos - (System.nanoTime() - since.nanos), 0, maxNanos);
+    if (isDraining || dirty.needs(hurriedGeneration) || backlog.isWriteBackDue()) {
+      return 0;
+    }
+    double filled = (double) journal.framePosition() / (double) journal.capacityBytes();
+    return dirty.nanosUntilDue(filled, System.nanoTime(), maxNanos);
   }
 
   private long nanosUntilSyncIsDue(long maxNanos) {
@@ -284,15 +262,12 @@ final class WriteBack {
     SegmentTail tail = flush.tail;
     flush.generation = journal.generation();
     if (flush.isSynced) {
-      Since since = dirty.remove(tail);
-      if (since != null) {
-        flush.generation = since.generation;
-      }
+      flush.generation = dirty.remove(tail);
       unsynced.remove(tail);
       flush.waiters = takeWaiters(tail);
     } else {
       long now = System.nanoTime();
-      markDirty(tail, now);
+      dirty.add(tail, now);
       unsynced.putIfAbsent(tail, now);
     }
     count(flush, 1);
@@ -302,7 +277,6 @@ final class WriteBack {
   private void count(Flush flush, int change) {
     if (!flush.isBypass) {
       writeBacks += change;
-      writeBackBytes += change * flush.sizeBytes();
     }
   }
 

@@ -100,6 +100,23 @@ class DiskDrainTest {
   }
 
   @Test
+  void aReadFollowsASegmentThatMovesAfterItWasLookedUp() throws Exception {
+    fillB(1);
+    disks.usableBytes.put("a", 0L);
+    try (SegmentStore store = disks.open("a")) {
+      RoutedReads.Read<Long> overtaken =
+          reads -> {
+            disks.usableBytes.put("a", GIB);
+            soon().until(() -> disks.on(store, "b").isEmpty());
+            return reads.summary(ONE).sizeBytes();
+          };
+
+      assertThat(((RoutedReads) store.reads()).route(ONE, overtaken))
+          .isEqualTo(TestDisks.contents(1).remaining());
+    }
+  }
+
+  @Test
   void emptiesTheFirstDiskToo() throws Exception {
     try (SegmentStore store = disks.open()) {
       writeSealed(store, 2);

@@ -764,9 +764,9 @@ class SegmentCopyTest {
     }
     StoreLayout layout = new StoreLayout(root());
     StoredSegment old =
-        new StoredSegment(ID, layout.log(ID), new TailCache(new ChunkPool(1, () -> 0)));
+        new StoredSegment(ID, layout.log(ID), new TailCache(new ChunkPool(1, 0, () -> 0)));
     StoredSegment fresh =
-        new StoredSegment(ID, layout.log(ID), new TailCache(new ChunkPool(1, () -> 0)));
+        new StoredSegment(ID, layout.log(ID), new TailCache(new ChunkPool(1, 0, () -> 0)));
     fresh.becomeSealed();
     old.delete(() -> {});
     AtomicInteger looks = new AtomicInteger();

@@ -22,7 +22,8 @@ final class FileSliceTest {
   void sendsNoBytesThatATruncationIsAboutToTake() throws IOException {
     Path file = Files.write(directory.resolve("1.log"), new byte[200]);
     StoredSegment segment =
-        new StoredSegment(new SegmentId(1), file, new TailCache(new ChunkPool(1 << 20, () -> 0)));
+        new StoredSegment(
+            new SegmentId(1), file, new TailCache(new ChunkPool(1 << 20, 0, () -> 0)));
     WritableByteChannel target = Channels.newChannel(OutputStream.nullOutputStream());
     assertThat(segment.pin()).isTrue();
     assertThat(segment.pin()).isTrue();

@@ -17,7 +17,7 @@ class StoredSegmentTest {
   private StoredSegment segment() throws Exception {
     Path path = Files.write(directory.resolve("1.log"), new byte[10]);
     return new StoredSegment(
-        new SegmentId(1), path, new TailCache(new ChunkPool(1 << 20, () -> 0)));
+        new SegmentId(1), path, new TailCache(new ChunkPool(1 << 20, 0, () -> 0)));
   }
 
   @Test

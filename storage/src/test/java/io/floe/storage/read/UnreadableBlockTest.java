@@ -140,7 +140,7 @@ class UnreadableBlockTest {
   void isServedByOthersAfterTheFirstReadThatFailed() {
     StoredSegment segment =
         new StoredSegment(
-            ID, Path.of("/proc/self/mem"), new TailCache(new ChunkPool(1 << 20, () -> 0)));
+            ID, Path.of("/proc/self/mem"), new TailCache(new ChunkPool(1 << 20, 0, () -> 0)));
     assertThat(segment.pin()).isTrue();
     try (FileSlice slice = new FileSlice(segment, 4_096, 100, 1)) {
       assertThat(segment.isUnreadable(0, 1 << 20)).isFalse();

@@ -148,7 +148,7 @@ class ScrubTest {
 
   private StoredSegment sealed() {
     StoredSegment segment =
-        new StoredSegment(ID, log(), new TailCache(new ChunkPool(1 << 20, () -> 0)));
+        new StoredSegment(ID, log(), new TailCache(new ChunkPool(1 << 20, 0, () -> 0)));
     segment.becomeSealed();
     return segment;
   }

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JournaledAppendsTest {
   private static final long NEVER = 3_600_000_000_000L;
   private static final SegmentId ID = new SegmentId(1);
-  private static final int BATCH_BYTES = 3_000;
+  private static final int BATCH_BYTES = 2_000;
 
   @TempDir(factory = MemoryDirectory.class)
   Path directory;
@@ -112,12 +112,13 @@ class JournaledAppendsTest {
   void theFileIsWrittenOnlyWhenTheCheckpointIsDue() throws Exception {
     try (SegmentStore store = open(faulty(), Long.MAX_VALUE)) {
       TestLog log = TestLog.open(store, TestLog.spec(1, 0, false));
-      append(log, 190);
+      // Each append takes one block. The first file takes about 240, and 80% of the second 205.
+      append(log, 430);
       assertThat(writtenOffset(log)).isZero();
       assertReadable(store);
 
-      append(log, 10);
-      Waits.await().until(() -> writtenOffset(log) > 190);
+      append(log, 25);
+      Waits.await().until(() -> writtenOffset(log) > 430);
       assertReadable(store);
     }
   }
@@ -205,8 +206,8 @@ class JournaledAppendsTest {
     Path checkpoint = new StoreLayout(directory.resolve("store")).checkpoint();
     try (SegmentStore store = open(io, 20L * BATCH_BYTES)) {
       TestLog log = TestLog.open(store, TestLog.spec(1, 0, false));
-      append(log, 200);
-      Waits.await().until(() -> writtenOffset(log) > 190);
+      append(log, 455);
+      Waits.await().until(() -> writtenOffset(log) > 430);
       append(log, 25);
       Waits.await().until(() -> Files.exists(checkpoint));
       io.cutPower();

@@ -6,6 +6,7 @@ import io.floe.model.SegmentId;
 import io.floe.storage.FenceRequest;
 import io.floe.storage.MemoryDirectory;
 import io.floe.storage.OpenSegment;
+import io.floe.storage.OpenSegment.Space;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
@@ -23,9 +24,11 @@ import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.ForwardingIo;
 import io.floe.testsupport.disk.Transfer;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -289,6 +292,8 @@ class SpaceReserveTest {
       StoreException refusal =
           Waits.failureOf(store.seal(new SegmentId(1), 101, TestLog.TABLE), StoreException.class);
       assertThat(refusal.category()).isEqualTo(StoreException.Category.NO_SPACE);
+      deleted.segment().allowReserve();
+      assertThat(deleted.reserve(10)).as("behind the large append").isEqualTo(Space.NO_SPACE);
       store.delete(deleted.spec().id()).toCompletableFuture().get();
       assertThat(deleted.reported()).isEqualTo(100);
       assertThat(store.statistics().inflightBytes()).isZero();
@@ -296,6 +301,34 @@ class SpaceReserveTest {
     }
     try (SegmentStore store = open(() -> FileChannelIo.create(16))) {
       assertThat(store.recovered()).singleElement().matches(each -> each.endOffset() == 101);
+    }
+  }
+
+  @Test
+  void refusesAppendsWhileFilesCannotBeOpenedThoughTheReserveIsThere() throws Exception {
+    AtomicBoolean isShort = new AtomicBoolean();
+    StorageIo io =
+        new ForwardingIo(FileChannelIo.create(16)) {
+          @Override
+          public StorageFile open(Path path, Mode mode, boolean direct) throws IOException {
+            if (isShort.get() && path.endsWith("2.log") && mode == Mode.WRITE) {
+              throw new FileSystemException(path.toString(), null, "Too many open files");
+            }
+            return super.open(path, mode, direct);
+          }
+        };
+    try (SegmentStore store = open(() -> io)) {
+      TestLog small = withOneRecord(store);
+      TestLog large = TestLog.open(store, TestLog.spec(2));
+      isShort.set(true);
+      large.append(TestLog.batch(200_000, 1, 1));
+      Waits.await().until(() -> store.shortage() != null);
+
+      assertThat(small.reserve(10)).isEqualTo(Space.NO_SPACE);
+      small.segment().allowReserve();
+      assertThat(small.reserve(10)).isEqualTo(Space.READY);
+      isShort.set(false);
+      large.awaitDurable();
     }
   }
 

@@ -25,6 +25,7 @@ import io.floe.testsupport.disk.Transfer;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -312,14 +313,44 @@ class WriteBackTest {
   void theJournalGrowsWithTheDirtySegmentsUpToTwiceTheBudget() throws Exception {
     try (SegmentStore store = open(FileChannelIo.create(16), 1 << 20, 3 << 20)) {
       List<TestLog> logs = openMany(store, 100);
-      for (int round = 0; round < 5; round++) {
-        for (TestLog log : logs) {
-          log.append(TestLog.batch(3_000, round, 1));
-        }
-      }
+      appendRounds(logs, 5);
+      Waits.await().until(() -> Files.size(layout().journal(1)) == 3 << 20);
+      Waits.await()
+          .during(Duration.ofMillis(200))
+          .until(() -> Files.size(layout().journal(0)) == 3 << 20);
+
+      appendRounds(logs, 60);
       Waits.await().until(() -> Files.size(layout().journal(1)) == 5 << 20);
     }
     assertThat(layout().journal(0)).hasSize(5 << 20);
+  }
+
+  private static void appendRounds(List<TestLog> logs, int rounds) throws InterruptedException {
+    for (int round = 0; round < rounds; round++) {
+      for (TestLog log : logs) {
+        log.append(TestLog.batch(3_000, round, 1));
+      }
+    }
+    for (TestLog log : logs) {
+      log.awaitDurable();
+    }
+  }
+
+  @Test
+  void appendsGoOnInAGrowingJournalWhileTheCheckpointIsStuck() throws Exception {
+    HeldIo io = new HeldIo(FileChannelIo.create(16));
+    try (SegmentStore store = open(io, 1 << 20, 16 << 20)) {
+      io.hold(WriteBackTest::isOfFirstSegment);
+      try {
+        // Far more than two files of the size that growth by the written bytes would reach.
+        List<TestLog> logs = openMany(store, 100);
+        for (int i = 0; i < 40; i++) {
+          appendRounds(logs, 1);
+        }
+      } finally {
+        io.release();
+      }
+    }
   }
 
   @Test

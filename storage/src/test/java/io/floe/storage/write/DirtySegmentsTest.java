@@ -1,0 +1,64 @@
+package io.floe.storage.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class DirtySegmentsTest {
+  private static final long AGE = 1_000;
+
+  private final DirtySegments<Integer> dirty = new DirtySegments<>(AGE, 1, 0);
+
+  private void appendToAll(int segments, long now) {
+    for (int i = 0; i < segments; i++) {
+      dirty.add(i, now);
+    }
+  }
+
+  private int flushDue(double filled, long now) {
+    int flushed = 0;
+    while (!dirty.isEmpty() && dirty.nanosUntilDue(filled, now, AGE) == 0) {
+      dirty.remove(dirty.oldest());
+      flushed++;
+    }
+    return flushed;
+  }
+
+  @Test
+  void theCheckpointKeepsPaceWithTheJournalAndEndsBeforeItIsFull() {
+    appendToAll(640, 0);
+    assertThat(flushDue(0.99, 0)).as("nothing depends on an earlier generation").isZero();
+
+    for (long generation = 2; generation <= 4; generation++) {
+      assertThat(dirty.generationBegan(generation, generation)).isEqualTo(640);
+      int flushed = 0;
+      for (int tenths = 1; tenths <= 8; tenths++) {
+        assertThat(dirty.needs(generation - 1)).isTrue();
+        int now = flushDue(tenths / 10.0, generation);
+        assertThat(now).isBetween(79, 81);
+        flushed += now;
+        appendToAll(640, generation);
+      }
+      assertThat(dirty.needs(generation - 1)).isFalse();
+      assertThat(flushed + flushDue(1, generation)).isEqualTo(640);
+    }
+  }
+
+  @Test
+  void aSegmentIsDueByTheAgeOfItsOldestRecord() {
+    dirty.add(1, 100);
+    dirty.add(1, 600);
+
+    assertThat(dirty.nanosUntilDue(0, 700, AGE)).isEqualTo(400);
+    assertThat(flushDue(0, 1_100)).isOne();
+  }
+
+  @Test
+  void aFlushDependsOnTheGenerationInWhichItsSegmentBecameDirty() {
+    dirty.add(1, 0);
+    assertThat(dirty.generationBegan(2, AGE)).as("age flushes them as early").isZero();
+
+    assertThat(dirty.remove(1)).isEqualTo(1);
+    assertThat(dirty.remove(1)).isEqualTo(2);
+  }
+}
