@@ -62,6 +62,16 @@ public final class SealCoordinator {
 
   private static final long ASK_AGAIN_NANOS_MAX = 40_000_000L;
 
+  /// Many seals queue behind each other. If each repeated its requests on its own schedule, the
+  /// repetitions would crowd out the work. So the sealers' ticks are this far apart for each seal.
+  private static final long TICK_NANOS_PER_SEAL = 2_000_000L;
+
+  /// A plan visits every seal that runs or waits, and applied entries keep asking for new plans.
+  private static final long PLAN_NANOS_PER_SEAL = 500_000L;
+
+  /// Fewer seals than this slow down neither ticks nor plans.
+  private static final int FEW_SEALS = 100;
+
   /// Timing of the coordinator.
   ///
   /// @param planIntervalNanos a plan repeats no more often than this unless something changed
@@ -111,6 +121,7 @@ public final class SealCoordinator {
 
   private boolean isPlanWanted = true;
   private long plannedNanos;
+  private long sealersTickedNanos;
   private long nowNanos;
 
   /// Starts coordinating, and publishes the first liveness view.
@@ -128,6 +139,7 @@ public final class SealCoordinator {
     this.hooks = hooks;
     this.effects = effects;
     this.nowNanos = nowNanos;
+    sealersTickedNanos = nowNanos;
     directory = new SegmentDirectory(state);
     armed = new ArmedSeals(self, settings.triggers());
     batcher = new ProposalBatcher(self);
@@ -285,17 +297,25 @@ public final class SealCoordinator {
       onLivenessChanged();
     }
     boolean isUnsettled = !armed.isEmpty() || !liveness.isFullyConnected(directory.state());
-    if (isPlanWanted || (isUnsettled && nowNanos - plannedNanos > settings.planIntervalNanos())) {
+    if ((isPlanWanted || (isUnsettled && nowNanos - plannedNanos > settings.planIntervalNanos()))
+        && hasRested(plannedNanos, armed.size() + seals.size(), PLAN_NANOS_PER_SEAL)) {
       plan();
     }
     beginDue(tick.heardHere());
     if (armed.isWaitingForOthers()) {
       effects.askWhoIsHeard();
     }
-    for (Seal seal : List.copyOf(seals.values())) {
-      long draw = tick.draw() + DRAW_MIXER * seal.segment.id().value();
-      seal.step(new SealerEvent.Tick(nowNanos, draw));
+    if (hasRested(sealersTickedNanos, seals.size(), TICK_NANOS_PER_SEAL)) {
+      sealersTickedNanos = nowNanos;
+      for (Seal seal : List.copyOf(seals.values())) {
+        long draw = tick.draw() + DRAW_MIXER * seal.segment.id().value();
+        seal.step(new SealerEvent.Tick(nowNanos, draw));
+      }
     }
+  }
+
+  private boolean hasRested(long sinceNanos, int count, long nanosEach) {
+    return count < FEW_SEALS || nowNanos - sinceNanos >= count * nanosEach;
   }
 
   private void onCrashSignal(Set<NodeId> heardHere) {

@@ -88,6 +88,10 @@ public final class ArmedSeals {
     return armed.isEmpty();
   }
 
+  public int size() {
+    return armed.size();
+  }
+
   /// It is sealed, or somebody here is at it.
   public void forget(SegmentId segment) {
     armed.remove(segment);

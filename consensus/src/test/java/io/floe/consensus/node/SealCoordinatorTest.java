@@ -155,6 +155,23 @@ class SealCoordinatorTest {
   }
 
   @Test
+  void thousandsOfSealsDoNotRepeatTheirRequestsWhileTheyWaitForEachOther() {
+    cluster.topic(2, 6_000, 3);
+    start(node(0));
+    step(new SealEvent.Session(node(2), false));
+    pass(1);
+    step(new SealEvent.HeardBy(node(1), Set.of(node(0)), Set.of(node(1))));
+    pass(1);
+    assertThat(coordinator.sealers()).hasSizeGreaterThan(1_900);
+    delayed.clear();
+
+    pass(1);
+    assertThat(delayed).as("checks that lead to another proposal").isEmpty();
+    pass(3);
+    assertThat(delayed).hasSameSizeAs(coordinator.sealers());
+  }
+
+  @Test
   void aFalseSignalOnOneNodeSealsNothing() {
     NodeId other = signalForTheWriter();
     while (!delayed.isEmpty()) {

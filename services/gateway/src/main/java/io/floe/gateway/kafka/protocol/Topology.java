@@ -67,12 +67,11 @@ public final class Topology {
 
   public static List<Integer> replicas(PartitionRecord partition) {
     SegmentRecord last = partition.last();
-    NodeId writer = last.writer().node();
-    return last.replicas().stream()
-        .map(ReplicaId::node)
-        .sorted((a, b) -> Boolean.compare(!a.equals(writer), !b.equals(writer)))
-        .map(NodeId::value)
-        .toList();
+    List<Integer> ids = new ArrayList<>(last.replicas().size());
+    for (ReplicaId replica : last.replicas()) {
+      ids.add(replica.node().equals(last.writer().node()) ? 0 : ids.size(), replica.node().value());
+    }
+    return ids;
   }
 
   /// The preferred nodes, then the other replicas of the open segment. A preferred node that has
@@ -97,10 +96,13 @@ public final class Topology {
   /// Replicas whose node seems to be down, is not registered, or is with another store.
   static List<Integer> offlineReplicas(
       MetadataView log, MetadataState state, PartitionRecord partition) {
-    return partition.last().replicas().stream()
-        .filter(replica -> !isRegistered(state, replica) || !log.isLive(replica.node()))
-        .map(replica -> replica.node().value())
-        .toList();
+    List<Integer> offline = new ArrayList<>();
+    for (ReplicaId replica : partition.last().replicas()) {
+      if (!isRegistered(state, replica) || !log.isLive(replica.node())) {
+        offline.add(replica.node().value());
+      }
+    }
+    return offline;
   }
 
   private static boolean isRegistered(MetadataState state, ReplicaId replica) {
@@ -128,19 +130,19 @@ public final class Topology {
         PartitionRecord partition) {
       List<Integer> holders = replicas(partition);
       List<Integer> all = assignedReplicas(state, partition);
-      List<Integer> offline =
-          Stream.concat(
-                  offlineReplicas(log, state, partition).stream(),
-                  all.stream().filter(id -> !holders.contains(id) && !log.isLive(new NodeId(id))))
-              .toList();
-      List<Integer> inSync =
-          all.stream()
-              .filter(
-                  id ->
-                      holders.contains(id)
-                          && !offline.contains(id)
-                          && !isLate(caller, admin, partition.last(), new NodeId(id)))
-              .toList();
+      // No streams: a response has this for each of thousands of partitions.
+      List<Integer> offline = offlineReplicas(log, state, partition);
+      List<Integer> inSync = new ArrayList<>(all.size());
+      for (int id : all) {
+        if (!holders.contains(id)) {
+          if (!log.isLive(new NodeId(id))) {
+            offline.add(id);
+          }
+        } else if (!offline.contains(id)
+            && !isLate(caller, admin, partition.last(), new NodeId(id))) {
+          inSync.add(id);
+        }
+      }
       int missing = topic.copies(state.takerCount()) - all.size();
       if (missing <= 0) {
         return new Replicas(all, inSync, offline);
