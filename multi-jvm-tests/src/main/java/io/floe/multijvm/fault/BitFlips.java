@@ -6,6 +6,7 @@ import io.floe.storage.inspect.SegmentInspection.Report;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -16,7 +17,7 @@ import java.util.Random;
 /// Changes bits in the files of a store, as a disk does that rots.
 ///
 /// In a segment that is being written only its first block is touched, and only when the writer is
-/// blocks ahead: the rest belongs to a process that writes past the page cache.
+/// blocks ahead: the node may rewrite the rest.
 public final class BitFlips {
   private static final int BLOCK_BYTES = 4096;
 
@@ -41,13 +42,15 @@ public final class BitFlips {
     int open = 0;
     for (Path file : files) {
       Report report;
+      long sizeBytes;
       try {
         report = inspection.inspect(file, (batch, bytes) -> {});
+        // The journal may have bytes that the file lacks.
+        sizeBytes = Math.min(report.sizeBytes(), Files.size(file));
       } catch (IOException goneMeanwhile) {
         continue;
       }
       boolean isSealed = report.endSource() == EndSource.FOOTER;
-      long sizeBytes = report.sizeBytes();
       if (report.identity() == null || !report.isSound() || sizeBytes <= FIRST_RECORD) {
         continue;
       }

@@ -3,7 +3,6 @@ package io.floe.bench.command;
 import io.floe.adminclient.RemoteException;
 import io.floe.bench.BenchContext;
 import io.floe.bench.BenchException;
-import io.floe.bench.ChartOption;
 import io.floe.bench.Progress;
 import io.floe.bench.RunOptions;
 import io.floe.bench.disk.ScratchDirectory;
@@ -165,15 +164,15 @@ public final class BenchMain implements Runnable {
       mixinStandardHelpOptions = true,
       description = "Ten minutes of bulk writes with retention on one node, second by second.")
   static final class Soak extends Subcommand {
-    @Mixin ChartOption charts;
+    @Mixin SoakBenchmark.Options soak;
 
     Soak() {
-      this(new ChartOption());
+      this(new SoakBenchmark.Options());
     }
 
-    private Soak(ChartOption charts) {
-      super("soak", context -> SoakBenchmark.run(context, charts));
-      this.charts = charts;
+    private Soak(SoakBenchmark.Options soak) {
+      super("soak", context -> SoakBenchmark.run(context, soak));
+      this.soak = soak;
     }
   }
 

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 ///
 /// Thread-safety: none.
 final class LoadedTarget implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final int FETCH_BYTES = 1 << 20;
 
   /// For a server to delete a topic's files.

@@ -57,8 +57,8 @@ public final class ServerBenchmark {
         split = ",",
         paramLabel = "WORKLOAD",
         description =
-            "Some of bulk (with the reads), small, wide, lone, mixed, skewed, idempotent and lz4,"
-                + " and for a cluster loss, delay and encrypted.")
+            "Some of bulk (with the reads), small, wide, many, lone, mixed, skewed, idempotent and"
+                + " lz4, and for a cluster loss, delay and encrypted.")
     List<ServerWorkload> only = new ArrayList<>();
 
     @Option(
@@ -159,11 +159,7 @@ public final class ServerBenchmark {
     List<ServerWorkload> asked =
         options.only.isEmpty()
             ? Stream.of(ServerWorkload.values())
-                .filter(
-                    each ->
-                        options.nodes == 1
-                            ? !each.needsCluster()
-                            : each != ServerWorkload.WIDE && !each.isMixed())
+                .filter(each -> each.isDefault(options.nodes))
                 .toList()
             : options.only.stream().distinct().toList();
     List<ServerWorkload> possible = new ArrayList<>();
@@ -210,14 +206,14 @@ public final class ServerBenchmark {
         var _ =
             warmUp(
                 synced,
-                workloads.stream().filter(each -> !each.needsCluster()).toList(),
+                workloads.stream().filter(ServerWorkload::hasSyncedPeer).toList(),
                 Duration.ZERO);
         notes.add(title + " of Kafka: " + warmUp(unsynced, workloads, warmUpLimit));
       }
       for (int round = 0; round < context.options().rounds(); round++) {
         for (ServerWorkload workload : workloads) {
           List<LoadedTarget> targets =
-              workload.needsCluster() ? List.of(own, unsynced) : List.of(own, unsynced, synced);
+              workload.hasSyncedPeer() ? List.of(own, unsynced, synced) : List.of(own, unsynced);
           highestRate(workload, inTurn(targets, round), round);
         }
       }

@@ -78,7 +78,7 @@ final class ServerReport {
       }
       double target = nodes == 1 || isEthernet ? workload.target(nodes) : 0;
       ratios.add(ratio(workload.title(), RATE, KAFKA, Direction.AT_LEAST, target));
-      if (!workload.needsCluster()) {
+      if (workload.hasSyncedPeer()) {
         ratios.add(ratio(workload.title(), RATE, KAFKA_SYNCED, Direction.NONE, 0));
       }
       double cpuTarget = isEthernet && workload == ServerWorkload.BULK ? BULK_CPU_MAX : 0;

@@ -10,6 +10,7 @@ enum ServerWorkload {
   BULK(6, new ProduceLoad(1024, 128, 1, 2, 5), 1, 1.2),
   SMALL(6, new ProduceLoad(1024, 1, 1, 64, 1), 1.3, 1.5),
   WIDE(600, new ProduceLoad(1024, 4, 50, 4, 5), 1, 0),
+  MANY(5_000, WIDE.load, 0, 3),
   LONE(1, new ProduceLoad(1024, 1, 1, 1, 1), 0, 0),
   MIXED(1, new ProduceLoad(1024, 1, 1, 1, 5).atRate(500), 0, 0),
   SKEWED(1, MIXED.load, 0, 0),
@@ -59,6 +60,16 @@ enum ServerWorkload {
           case ENCRYPTED -> "AES-GCM and TLS between Floe's nodes, and TLS between Kafka's";
           default -> null;
         });
+  }
+
+  /// Whether it runs without being named in `--only`.
+  boolean isDefault(int nodes) {
+    return this != MANY && (nodes == 1 ? !needsCluster() : this != WIDE && !isMixed());
+  }
+
+  /// Whether Kafka also runs it with a sync for every request.
+  boolean hasSyncedPeer() {
+    return this != MANY && !needsCluster();
   }
 
   /// Whether it is a quiet topic beside a [MixedLoad], and only its latency counts.
