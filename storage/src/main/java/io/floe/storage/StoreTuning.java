@@ -11,7 +11,7 @@ package io.floe.storage;
 /// @param checkpointBytes a checkpoint is written when so many bytes came since the last one, and
 ///   when the store is closed: about as many are read after a crash
 /// @param checkpointSegmentBytes smaller segments are not in it
-/// @param writeBackNanos how long bytes stay in the journal alone at most, until their flush begins
+/// @param writeBackNanos bytes that only the journal has are flushed after one to two times this
 /// @param format the lowest that the store uses
 public record StoreTuning(
     long journalBytes,
@@ -27,7 +27,7 @@ public record StoreTuning(
   /// went, short enough that what was deleted is free within a minute.
   private static final long POOL_IDLE_NANOS = 30_000_000_000L;
 
-  /// Also bounds the age of the records that only the journal has.
+  /// Also the age at which the records that only the journal has begin to be flushed.
   private static final long IDLE_NANOS = 30_000_000_000L;
 
   private static final long JOURNAL_BYTES = 16 << 20;

@@ -12,14 +12,20 @@ import java.util.SequencedMap;
 /// is 40% full, half of them are done. Waiting longer would save no write, since each segment is
 /// flushed once for each generation either way, and appends would stall at the end.
 ///
+/// Segments that have been dirty for a given time are flushed at an even pace too, within as much
+/// time again. A burst that made many dirty at once would otherwise return as a burst of flushes.
+///
 /// Units: nanoseconds of a monotonic clock. Thread-safety: none; it reads no clock and does no I/O.
 final class DirtySegments<T> {
   /// How full the active file is when the checkpoint should end.
   private static final double CHECKPOINT_END = 0.8;
 
+  /// The aged segments are spread over so many rounds.
+  private static final int AGED_ROUNDS = 300;
+
   private record Since(long generation, long nanos) {}
 
-  private final long ageNanosMax;
+  private final long agedNanos;
   private final SequencedMap<T, Since> dirty = new LinkedHashMap<>();
   private long generation;
   private long generationNanos;
@@ -29,15 +35,21 @@ final class DirtySegments<T> {
 
   private int behind;
 
-  DirtySegments(long ageNanosMax, long generation, long nowNanos) {
-    this.ageNanosMax = ageNanosMax;
+  /// The most segments that were dirty during the present series of rounds for aged ones.
+  private int aged;
+
+  private long nextAgedRoundNanos;
+
+  DirtySegments(long agedNanos, long generation, long nowNanos) {
+    this.agedNanos = agedNanos;
     this.generation = generation;
     this.generationNanos = nowNanos;
+    this.nextAgedRoundNanos = nowNanos;
   }
 
   /// Returns how many segments the new checkpoint flushes earlier than their age would.
   int generationBegan(long next, long nowNanos) {
-    boolean wasShort = nowNanos - generationNanos < ageNanosMax;
+    boolean wasShort = nowNanos - generationNanos < agedNanos;
     generation = next;
     generationNanos = nowNanos;
     inherited = dirty.size();
@@ -88,14 +100,36 @@ final class DirtySegments<T> {
     return oldest != null && oldest.getValue().generation <= wanted;
   }
 
-  /// How long the oldest segment can wait, at most `maxNanos`. There must be one.
+  /// How long the next round can wait, at most `maxNanos`. There must be a segment.
   ///
   /// @param filled the part of the active journal file that is written, from 0 to 1
   long nanosUntilDue(double filled, long nowNanos, long maxNanos) {
-    if (behind > 0 && behind > Math.ceil(inherited * (1 - filled / CHECKPOINT_END))) {
+    if (isUrgent(filled, nowNanos)) {
       return 0;
     }
-    long ageNanos = nowNanos - dirty.firstEntry().getValue().nanos;
-    return Math.clamp(ageNanosMax - ageNanos, 0, maxNanos);
+    long untilAged = agedNanos - ageNanos(nowNanos);
+    return Math.clamp(Math.max(untilAged, nextAgedRoundNanos - nowNanos), 0, maxNanos);
+  }
+
+  /// The segments of a round that is due, at most `count`.
+  List<T> nextRound(int count, double filled, long nowNanos) {
+    if (isUrgent(filled, nowNanos)) {
+      return oldest(count);
+    }
+    long pauseNanos = agedNanos / AGED_ROUNDS;
+    boolean isContinued = nowNanos - nextAgedRoundNanos <= pauseNanos;
+    aged = Math.max(dirty.size(), isContinued ? aged : 0);
+    int share = Math.ceilDiv(aged, AGED_ROUNDS);
+    nextAgedRoundNanos = nowNanos + pauseNanos / Math.ceilDiv(share, count);
+    return oldest(Math.min(share, count));
+  }
+
+  private boolean isUrgent(double filled, long nowNanos) {
+    return (behind > 0 && behind > Math.ceil(inherited * (1 - filled / CHECKPOINT_END)))
+        || ageNanos(nowNanos) / 2 >= agedNanos;
+  }
+
+  private long ageNanos(long nowNanos) {
+    return nowNanos - dirty.firstEntry().getValue().nanos;
   }
 }

@@ -219,7 +219,10 @@ final class WriteBack {
   }
 
   private void startRound() {
-    List<SegmentTail> oldest = dirty.oldest(ROUND_SEGMENTS);
+    List<SegmentTail> oldest =
+        isHurried()
+            ? dirty.oldest(ROUND_SEGMENTS)
+            : dirty.nextRound(ROUND_SEGMENTS, journalFilled(), System.nanoTime());
     for (int i = 0; i < oldest.size() && hasRoomForWriteBack(); i++) {
       SegmentTail tail = oldest.get(i);
       if (i == 0 && flushes.isRunning(tail)) {
@@ -238,11 +241,15 @@ final class WriteBack {
       // The round begins when that flush has ended.
       return maxNanos;
     }
-    if (isDraining || dirty.needs(hurriedGeneration) || backlog.isWriteBackDue()) {
-      return 0;
-    }
-    double filled = (double) journal.framePosition() / (double) journal.capacityBytes();
-    return dirty.nanosUntilDue(filled, System.nanoTime(), maxNanos);
+    return isHurried() ? 0 : dirty.nanosUntilDue(journalFilled(), System.nanoTime(), maxNanos);
+  }
+
+  private boolean isHurried() {
+    return isDraining || dirty.needs(hurriedGeneration) || backlog.isWriteBackDue();
+  }
+
+  private double journalFilled() {
+    return (double) journal.framePosition() / (double) journal.capacityBytes();
   }
 
   private long nanosUntilSyncIsDue(long maxNanos) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class DirtySegmentsTest {
-  private static final long AGE = 1_000;
+  private static final long AGE = 3_000;
 
   private final DirtySegments<Integer> dirty = new DirtySegments<>(AGE, 1, 0);
 
@@ -16,10 +16,16 @@ class DirtySegmentsTest {
   }
 
   private int flushDue(double filled, long now) {
+    return flushDue(1, filled, now);
+  }
+
+  private int flushDue(int count, double filled, long now) {
     int flushed = 0;
     while (!dirty.isEmpty() && dirty.nanosUntilDue(filled, now, AGE) == 0) {
-      dirty.remove(dirty.oldest());
-      flushed++;
+      for (int segment : dirty.nextRound(count, filled, now)) {
+        dirty.remove(segment);
+        flushed++;
+      }
     }
     return flushed;
   }
@@ -49,8 +55,24 @@ class DirtySegmentsTest {
     dirty.add(1, 100);
     dirty.add(1, 600);
 
-    assertThat(dirty.nanosUntilDue(0, 700, AGE)).isEqualTo(400);
-    assertThat(flushDue(0, 1_100)).isOne();
+    assertThat(dirty.nanosUntilDue(0, 700, AGE)).isEqualTo(AGE - 600);
+    assertThat(flushDue(0, AGE + 100)).isOne();
+  }
+
+  @Test
+  void segmentsThatAgeTogetherAreFlushedEvenlyInAsMuchTimeAgain() {
+    appendToAll(600, 0);
+    for (long now = AGE; now < 2 * AGE; now += 10) {
+      assertThat(flushDue(64, 0, now)).isEqualTo(2);
+    }
+    assertThat(dirty.isEmpty()).isTrue();
+  }
+
+  @Test
+  void segmentsOfTwiceTheAgeWaitNoLonger() {
+    appendToAll(600, 0);
+
+    assertThat(flushDue(64, 0, 2 * AGE)).isEqualTo(600);
   }
 
   @Test
