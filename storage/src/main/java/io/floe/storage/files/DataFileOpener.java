@@ -55,6 +55,11 @@ public final class DataFileOpener implements DataFiles, MaintenanceThread.Duty {
   }
 
   @Override
+  public void wakeUp() {
+    thread.wakeUp();
+  }
+
+  @Override
   public void poll() throws StoreException {
     List<Request> withoutFiles = new ArrayList<>();
     closeQueued();

@@ -18,23 +18,20 @@ import java.util.Collection;
 /// Enlarges both files of the journal with zeros, so that its syncs never involve the file system.
 ///
 /// The files must be several times as large as a generation's first frame, which has a record for
-/// every unsealed segment. Under load they also grow with the number of dirty segments, because the
-/// checkpoint flushes each of them once for each file.
+/// every unsealed segment. They also grow when the checkpoint asks for it, just ahead of the
+/// journal's writes, so the growth ends with the load that needed it.
 ///
 /// Thread-safety: the files thread.
 public final class JournalAllocator implements MaintenanceThread.Duty {
   private static final int HEADROOM = 4;
 
-  /// About what a checkpoint then writes to each file. Such a write costs little beside its bytes.
-  private static final long SEGMENT_BYTES = 384 << 10;
-
   /// The thread's other work waits for one step.
   private static final long STEP_BYTES = 2 << 20;
 
-  private static final long GROWING_MILLIS = 20;
-
   /// The load enlarges the journal only while it is a small part of the free space.
   private static final int FREE_SHARE = 16;
+
+  private static final long MEASURE_NANOS = MaintenanceThread.IDLE_MILLIS * 1_000_000;
 
   private final StoreLayout layout;
   private final Disk disk;
@@ -43,11 +40,8 @@ public final class JournalAllocator implements MaintenanceThread.Duty {
   private final MaintenanceThread thread;
   private final Collection<Journaled> unsealed;
   private final long sizeBytesMax;
-  private long retryNanos = System.nanoTime();
-
-  /// Unless appends wait for it, the next step waits until the journal has written as much as the
-  /// last step did. So the growth ends with the load that asked for it, and delays no other.
-  private long dueJournalBytes;
+  private long measuredNanos = System.nanoTime() - MEASURE_NANOS;
+  private long limitBytes;
 
   public JournalAllocator(
       StoreLayout layout,
@@ -77,50 +71,41 @@ public final class JournalAllocator implements MaintenanceThread.Duty {
     }
   }
 
-  private boolean isTooSmall() {
-    long wantedBytes = Math.min(sizeBytesMax, appends.checkpointSegments() * SEGMENT_BYTES);
-    // Earlier releases read the whole journal into memory.
-    return wantedBytes >= journal.capacityBytes() + STEP_BYTES
-        && appends.format() == JournalFormat.WRITE_AHEAD;
-  }
-
-  @Override
-  public long intervalMillis() {
-    return isTooSmall() ? GROWING_MILLIS : MaintenanceThread.IDLE_MILLIS;
-  }
-
   @Override
   public void poll() throws StoreException, IOException {
-    if (!isTooSmall()
-        || thread.isStopping()
-        || (journal.writtenBytes() < dueJournalBytes && !appends.isJournalFull())
-        || System.nanoTime() - retryNanos < 0) {
+    // Earlier releases read the whole journal into memory.
+    if (appends.format() != JournalFormat.WRITE_AHEAD || thread.isStopping()) {
       return;
     }
-    dueJournalBytes = journal.writtenBytes() + 2 * STEP_BYTES;
-    if (!tryStep()) {
-      retryNanos = System.nanoTime() + MaintenanceThread.IDLE_MILLIS * 1_000_000;
+    if (System.nanoTime() - measuredNanos >= MEASURE_NANOS) {
+      limit(Math.min(sizeBytesMax, affordableBytes()));
+    }
+    if (!appends.wantsLargerJournal() || journal.capacityBytes() >= limitBytes) {
+      return;
+    }
+    try {
+      growTo(Math.min(limitBytes, journal.capacityBytes() + STEP_BYTES));
+      // The store thread takes up the new size before the next step is decided.
+      Disk.awaitValue(appends.journalGrew());
+      thread.wakeUp();
+    } catch (StoreException e) {
+      var _ = e.requireNoSpace();
+      limit(0);
     }
   }
 
-  private boolean tryStep() throws StoreException, IOException {
-    long sizeBytes = journal.capacityBytes() + STEP_BYTES;
+  private void limit(long bytes) {
+    measuredNanos = System.nanoTime();
+    limitBytes = AlignedMemory.roundDown(bytes, Disk.BLOCK_BYTES);
+    appends.journalBytesMax(limitBytes);
+  }
+
+  private long affordableBytes() {
     try {
-      if (disk.io().usableBytes(layout.directory()) < FREE_SHARE * sizeBytes) {
-        return false;
-      }
+      return disk.io().usableBytes(layout.directory()) / FREE_SHARE;
     } catch (IOException e) {
       // Also for want of a descriptor.
-      return false;
-    }
-    try {
-      growTo(sizeBytes);
-      return true;
-    } catch (StoreException e) {
-      if (e.category() != StoreException.Category.NO_SPACE) {
-        throw e;
-      }
-      return false;
+      return 0;
     }
   }
 

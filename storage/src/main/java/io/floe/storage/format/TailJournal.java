@@ -56,7 +56,6 @@ public final class TailJournal {
   private long generation;
   private long group;
   private long position;
-  private volatile long writtenBytes;
   private boolean isFirst;
   private int unsyncedGroups;
 
@@ -128,11 +127,6 @@ public final class TailJournal {
     return generation;
   }
 
-  /// The size of all frames since the store was opened. Any thread.
-  public long writtenBytes() {
-    return writtenBytes;
-  }
-
   /// Whether the next frame opens a generation and must carry every unsealed segment.
   public boolean isFirst() {
     return isFirst;
@@ -186,8 +180,6 @@ public final class TailJournal {
   /// Says that the frame is written.
   public void written(long frameSize) {
     position += frameSize;
-    long total = writtenBytes + frameSize;
-    writtenBytes = total;
     isFirst = false;
     unsyncedGroups++;
   }

@@ -76,7 +76,7 @@ public final class AppendPipeline {
             reserve,
             thread,
             () -> held.tails().forEach(SegmentTail::notifySpace));
-    writeBack = new WriteBack(journal, backlog, flushes, tuning.writeBackNanos());
+    writeBack = new WriteBack(journal, backlog, flushes, files, tuning.writeBackNanos());
     commit =
         new GroupCommit(
             thread.device(), journal, held.unsealed(), backlog, writeBack, thread::failNow);
@@ -129,14 +129,25 @@ public final class AppendPipeline {
     return flushes.shortage();
   }
 
-  /// See [WriteBack#checkpointSegments()].
-  public int checkpointSegments() {
-    return writeBack.checkpointSegments();
+  /// See [WriteBack#journalBytesMax].
+  public void journalBytesMax(long bytes) {
+    writeBack.journalBytesMax(bytes);
   }
 
-  /// Whether appends wait for room in the journal.
-  public boolean isJournalFull() {
-    return commit.isFull();
+  /// See [WriteBack#wantsLargerJournal].
+  public boolean wantsLargerJournal() {
+    return writeBack.wantsLargerJournal();
+  }
+
+  /// Completes when [#wantsLargerJournal] has taken the journal's new size into account.
+  public CompletableFuture<Void> journalGrew() {
+    CompletableFuture<Void> done = newFuture();
+    thread.execute(
+        () -> {
+          writeBack.planJournal();
+          done.complete(null);
+        });
+    return done;
   }
 
   public StoreStatistics statistics() {

@@ -9,4 +9,7 @@ public interface DataFiles {
   CompletableFuture<StorageFile> open(SegmentTail tail);
 
   void close(StorageFile file);
+
+  /// Makes the thread that opens them look for its other work.
+  void wakeUp();
 }

@@ -28,7 +28,6 @@ final class DirtySegments<T> {
   private final long agedNanos;
   private final SequencedMap<T, Since> dirty = new LinkedHashMap<>();
   private long generation;
-  private long generationNanos;
 
   /// How many depended on earlier generations when this one began, and how many still do.
   private int inherited;
@@ -43,18 +42,13 @@ final class DirtySegments<T> {
   DirtySegments(long agedNanos, long generation, long nowNanos) {
     this.agedNanos = agedNanos;
     this.generation = generation;
-    this.generationNanos = nowNanos;
     this.nextAgedRoundNanos = nowNanos;
   }
 
-  /// Returns how many segments the new checkpoint flushes earlier than their age would.
-  int generationBegan(long next, long nowNanos) {
-    boolean wasShort = nowNanos - generationNanos < agedNanos;
+  void generationBegan(long next) {
     generation = next;
-    generationNanos = nowNanos;
     inherited = dirty.size();
     behind = inherited;
-    return wasShort ? inherited : 0;
   }
 
   /// How many segments the running checkpoint had to flush when it began.
@@ -102,7 +96,7 @@ final class DirtySegments<T> {
 
   /// How long the next round can wait, at most `maxNanos`. There must be a segment.
   ///
-  /// @param filled the part of the active journal file that is written, from 0 to 1
+  /// @param filled the part of the active journal file's planned size that is written, from 0 to 1
   long nanosUntilDue(double filled, long nowNanos, long maxNanos) {
     if (isUrgent(filled, nowNanos)) {
       return 0;

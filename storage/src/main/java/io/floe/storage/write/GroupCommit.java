@@ -71,7 +71,7 @@ final class GroupCommit {
   private boolean isInFlight;
 
   /// Whether something did not fit into the active file.
-  private volatile boolean isFull;
+  private boolean isFull;
 
   /// The size of the files when the last frame was made.
   private long drainedCapacityBytes;
@@ -116,11 +116,6 @@ final class GroupCommit {
 
   void requestSync(CompletableFuture<Void> done) {
     deferred.request(done);
-  }
-
-  /// Whether appends wait for room in the journal.
-  boolean isFull() {
-    return isFull;
   }
 
   DurationHistogram syncDurations() {
@@ -185,6 +180,7 @@ final class GroupCommit {
       isFull = false;
     } else if (isFull && hasGrown()) {
       isFull = false;
+      writeBack.stopHurrying();
     }
     if (hasFrame() && drain()) {
       isGroupSynced |= deferred.isDue(isStopping);

@@ -32,9 +32,19 @@ final class WriteBack {
   /// The queue is flushed in rounds of up to this size, which share the syncs that create files.
   private static final int ROUND_SEGMENTS = 64;
 
+  /// About what a checkpoint should write to each file. Such a write costs little beside its bytes.
+  private static final long CHECKPOINT_SEGMENT_BYTES = 384 << 10;
+
+  /// A checkpoint of fewer segments is cheap in a journal of any size.
+  private static final int FEW_SEGMENTS = 8;
+
+  /// The journal grows this far ahead of its writes.
+  private static final long JOURNAL_LEAD_BYTES = 8 << 20;
+
   private final TailJournal journal;
   private final Backlog backlog;
   private final Flushes flushes;
+  private final DataFiles files;
   private final ManyToOneConcurrentLinkedQueue<SegmentTail> offered =
       new ManyToOneConcurrentLinkedQueue<>();
 
@@ -60,12 +70,15 @@ final class WriteBack {
   private long hurriedGeneration = -1;
 
   private boolean isDraining;
-  private volatile int checkpointSegments;
+  private volatile long journalBytesMax;
+  private volatile boolean wantsLargerJournal;
 
-  WriteBack(TailJournal journal, Backlog backlog, Flushes flushes, long writeBackNanos) {
+  WriteBack(
+      TailJournal journal, Backlog backlog, Flushes flushes, DataFiles files, long writeBackNanos) {
     this.journal = journal;
     this.backlog = backlog;
     this.flushes = flushes;
+    this.files = files;
     this.dirty = new DirtySegments<>(writeBackNanos, journal.generation(), System.nanoTime());
   }
 
@@ -76,16 +89,21 @@ final class WriteBack {
     offered.offer(tail);
   }
 
-  /// How many segments the running checkpoint flushes early because the journal is too small.
-  int checkpointSegments() {
-    return checkpointSegments;
+  /// Says how far the journal's files can grow.
+  void journalBytesMax(long bytes) {
+    journalBytesMax = bytes;
+  }
+
+  /// Whether the active file is nearly full, and the checkpoint counts on a larger one.
+  boolean wantsLargerJournal() {
+    return wantsLargerJournal;
   }
 
   // The store thread.
 
   /// The journal has switched files.
   void generationBegan() {
-    checkpointSegments = dirty.generationBegan(journal.generation(), System.nanoTime());
+    dirty.generationBegan(journal.generation());
   }
 
   /// A commit group has ended with records of the segment.
@@ -151,7 +169,11 @@ final class WriteBack {
   /// Frees the generations up to this one as fast as it can.
   void hurry(long generation) {
     hurriedGeneration = generation;
-    checkpointSegments = dirty.inherited();
+  }
+
+  /// The journal has room again, so the checkpoint returns to its pace.
+  void stopHurrying() {
+    hurriedGeneration = -1;
   }
 
   /// Starts the flushes that are due and have room.
@@ -174,6 +196,22 @@ final class WriteBack {
       startRound();
     }
     flushes.submit();
+    planJournal();
+  }
+
+  /// Decides whether the journal should grow now.
+  void planJournal() {
+    long capacityBytes = journal.capacityBytes();
+    boolean isWanted =
+        plannedJournalBytes() > capacityBytes
+            && capacityBytes - journal.framePosition() < JOURNAL_LEAD_BYTES + capacityBytes / 16
+            && needs(journal.generation() - 1);
+    if (isWanted != wantsLargerJournal) {
+      wantsLargerJournal = isWanted;
+      if (isWanted) {
+        files.wakeUp();
+      }
+    }
   }
 
   private void startBypass(SegmentTail tail) {
@@ -249,7 +287,15 @@ final class WriteBack {
   }
 
   private double journalFilled() {
-    return (double) journal.framePosition() / (double) journal.capacityBytes();
+    return (double) journal.framePosition() / (double) plannedJournalBytes();
+  }
+
+  /// The checkpoint flushes each dirty segment once for each file, so many need large files.
+  private long plannedJournalBytes() {
+    long wantedBytes = Math.min(journalBytesMax, dirty.inherited() * CHECKPOINT_SEGMENT_BYTES);
+    return dirty.inherited() < FEW_SEGMENTS
+        ? journal.capacityBytes()
+        : Math.max(journal.capacityBytes(), wantedBytes);
   }
 
   private long nanosUntilSyncIsDue(long maxNanos) {

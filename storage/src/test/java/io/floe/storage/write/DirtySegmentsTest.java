@@ -36,7 +36,7 @@ class DirtySegmentsTest {
     assertThat(flushDue(0.99, 0)).as("nothing depends on an earlier generation").isZero();
 
     for (long generation = 2; generation <= 4; generation++) {
-      assertThat(dirty.generationBegan(generation, generation)).isEqualTo(640);
+      dirty.generationBegan(generation);
       int flushed = 0;
       for (int tenths = 1; tenths <= 8; tenths++) {
         assertThat(dirty.needs(generation - 1)).isTrue();
@@ -78,7 +78,7 @@ class DirtySegmentsTest {
   @Test
   void aFlushDependsOnTheGenerationInWhichItsSegmentBecameDirty() {
     dirty.add(1, 0);
-    assertThat(dirty.generationBegan(2, AGE)).as("age flushes them as early").isZero();
+    dirty.generationBegan(2);
 
     assertThat(dirty.remove(1)).isEqualTo(1);
     assertThat(dirty.remove(1)).isEqualTo(2);

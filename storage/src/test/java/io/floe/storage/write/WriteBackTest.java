@@ -313,16 +313,26 @@ class WriteBackTest {
   void theJournalGrowsWithTheDirtySegmentsUpToTwiceTheBudget() throws Exception {
     try (SegmentStore store = open(FileChannelIo.create(16), 1 << 20, 3 << 20)) {
       List<TestLog> logs = openMany(store, 100);
-      appendRounds(logs, 5);
-      Waits.await().until(() -> Files.size(layout().journal(1)) == 3 << 20);
+      appendRounds(logs, 2);
+      assertThat(layout().journal(1)).as("without a checkpoint").hasSize(1 << 20);
+
+      appendRounds(logs, 3);
+      Waits.await().until(() -> Files.size(layout().journal(1)) == 6 << 20);
+      appendRounds(logs, 60);
+    }
+    assertThat(layout().journal(0)).hasSize(6 << 20);
+  }
+
+  @Test
+  void theJournalGrowsOnlyJustAheadOfItsWrites() throws Exception {
+    try (SegmentStore store = open(FileChannelIo.create(16), 1 << 20, 64 << 20)) {
+      appendRounds(openMany(store, 100), 5);
+
       Waits.await()
           .during(Duration.ofMillis(200))
-          .until(() -> Files.size(layout().journal(0)) == 3 << 20);
-
-      appendRounds(logs, 60);
-      Waits.await().until(() -> Files.size(layout().journal(1)) == 5 << 20);
+          .until(() -> Files.size(layout().journal(1)) >= 9 << 20);
+      assertThat(Files.size(layout().journal(1))).isLessThanOrEqualTo(13 << 20);
     }
-    assertThat(layout().journal(0)).hasSize(5 << 20);
   }
 
   private static void appendRounds(List<TestLog> logs, int rounds) throws InterruptedException {
@@ -342,7 +352,6 @@ class WriteBackTest {
     try (SegmentStore store = open(io, 1 << 20, 16 << 20)) {
       io.hold(WriteBackTest::isOfFirstSegment);
       try {
-        // Far more than two files of the size that growth by the written bytes would reach.
         List<TestLog> logs = openMany(store, 100);
         for (int i = 0; i < 40; i++) {
           appendRounds(logs, 1);
