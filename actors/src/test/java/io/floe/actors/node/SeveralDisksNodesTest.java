@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,6 +76,7 @@ class SeveralDisksNodesTest {
   }
 
   @Test
+  @Tag("full")
   void aFollowerEmptiesADiskThatHasTheOpenSegmentsOfIdlePartitions() throws Exception {
     try (ThreeNodes cluster = ThreeNodes.start(dir, QUICK)) {
       cluster.awaitFormed();
