@@ -392,7 +392,7 @@ class FloeNodeTest {
   @Test
   void servesWhatLiesBehindDamageAndTakesAppends() throws Exception {
     // Too large for the journal, from which recovery would restore it.
-    String value = "x".repeat(40_000);
+    String value = "x".repeat(140_000);
     try (FloeNode node = start()) {
       createTopic(node, "t", 1, Map.of());
       PartitionLog partition = partition(node, "t", 0);
@@ -401,9 +401,9 @@ class FloeNodeTest {
       }
     }
     try (RandomAccessFile log = new RandomAccessFile(files(".log").getFirst().toFile(), "rw")) {
-      log.seek(400_000);
+      log.seek(1_450_000);
       int old = log.read();
-      log.seek(400_000);
+      log.seek(1_450_000);
       log.write(old ^ 0x10);
     }
     for (int life = 0; life < 2; life++) {

@@ -17,7 +17,13 @@ import io.floe.model.TopicId;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
+import io.floe.storage.DurabilityListener;
+import io.floe.storage.OpenSegment;
+import io.floe.storage.SegmentSpec;
+import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
+import io.floe.storage.StoreSettings;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.inspect.SegmentInspection;
 import io.floe.storage.inspect.SegmentInspection.Report;
 import java.io.IOException;
@@ -329,16 +335,34 @@ final class ThreeNodes implements AutoCloseable {
     return null;
   }
 
-  /// Makes a stopped node's journal forget all but the last block of each segment, so that it
-  /// cannot repair damage. Each opening of the store reuses one of the journal's two files.
+  /// Keeps a stopped node's journal from repairing damage. The first frame after an opening records
+  /// that the files are complete, and an append to a throwaway segment causes that frame.
   void ageJournal(int node) throws IOException {
-    try {
-      for (int i = 0; i < 2; i++) {
-        new StoppedStore(StoreConfig.storeIn(dataDir(node))).close();
-      }
+    SegmentId id = new SegmentId(1L << 40);
+    ByteBuffer batch = TestBatches.of("throwaway");
+    try (SegmentStore store =
+        SegmentStores.open(StoreSettings.of(StoreConfig.storeIn(dataDir(node))))) {
+      SegmentSpec spec =
+          new SegmentSpec(id, new PartitionId(new TopicId(UUID.randomUUID()), 0), 0, 0, false);
+      OpenSegment segment = store.open(spec, new byte[0], new Unheard());
+      eventually(() -> segment.reserve(batch.remaining()) == OpenSegment.Space.READY ? id : null);
+      segment.append(batch, 0);
+      eventually(() -> segment.durableEnd() > 0 ? id : null);
+      store.delete(id).toCompletableFuture().join();
     } catch (StoreException e) {
       throw new IOException(e);
     }
+  }
+
+  private static final class Unheard implements DurabilityListener {
+    @Override
+    public void onDurable(long endOffset) {}
+
+    @Override
+    public void onSpace() {}
+
+    @Override
+    public void onFailed(StoreException cause) {}
   }
 
   /// Changes one bit of a record.
