@@ -1,5 +1,6 @@
 package io.floe.actors.node;
 
+import io.floe.storage.io.FileNames;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -58,18 +59,9 @@ public final class DurableFiles {
     sync(to);
   }
 
-  static void createDirectories(Path directory) throws IOException {
-    Path parent = directory.toAbsolutePath().getParent();
-    if (parent != null && !Files.isDirectory(directory)) {
-      createDirectories(parent);
-      Files.createDirectories(directory);
-      sync(parent);
-    }
-  }
-
   /// Copies the contents of a directory, if it exists.
   static void copyContents(Path from, Path to) throws IOException {
-    createDirectories(to);
+    FileNames.createDirectories(to);
     for (Path entry : list(from)) {
       Path target = to.resolve(entry.getFileName().toString());
       if (Files.isDirectory(entry)) {

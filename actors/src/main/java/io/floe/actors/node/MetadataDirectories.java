@@ -1,5 +1,6 @@
 package io.floe.actors.node;
 
+import io.floe.storage.io.FileNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ final class MetadataDirectories {
   static void prepare(Path parent) throws IOException {
     for (String name : ALL) {
       Path directory = parent.resolve(name);
-      DurableFiles.createDirectories(directory);
+      FileNames.createDirectories(directory);
       try {
         if (!Files.getPosixFilePermissions(directory).equals(OWNER_ONLY)) {
           Files.setPosixFilePermissions(directory, OWNER_ONLY);

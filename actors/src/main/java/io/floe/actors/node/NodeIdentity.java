@@ -1,6 +1,7 @@
 package io.floe.actors.node;
 
 import io.floe.model.NodeId;
+import io.floe.storage.io.FileNames;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
@@ -37,7 +38,7 @@ record NodeIdentity(NodeId nodeId, String clusterId, String store, long memberAt
   /// Makes the data directory, durably, unless it is there.
   static void createDirectory(Path dataDir) throws NodeStartException {
     try {
-      createDirectories(dataDir.toAbsolutePath());
+      FileNames.createDirectories(dataDir);
     } catch (IOException e) {
       throw new NodeStartException("data directory " + dataDir + " cannot be made: " + e, e);
     }
@@ -100,23 +101,6 @@ record NodeIdentity(NodeId nodeId, String clusterId, String store, long memberAt
     }
   }
 
-  /// Durable: a directory whose name a crash takes away takes everything in it along.
-  private static void createDirectories(Path directory) throws IOException {
-    Path parent = directory.getParent();
-    if (Files.isDirectory(directory) || parent == null) {
-      return;
-    }
-    createDirectories(parent);
-    Files.createDirectories(directory);
-    sync(parent);
-  }
-
-  private static void sync(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
-  }
-
   private static NodeIdentity parse(Path file, String text) throws NodeStartException {
     Properties lines = new Properties();
     try {
@@ -173,7 +157,7 @@ record NodeIdentity(NodeId nodeId, String clusterId, String store, long memberAt
       channel.force(true);
     }
     Files.move(temporary, dataDir.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
-    sync(dataDir);
+    FileNames.syncDirectory(dataDir);
   }
 
   private static String crc(String... lines) {

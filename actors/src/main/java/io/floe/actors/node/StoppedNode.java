@@ -15,6 +15,7 @@ import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.storage.StoreException;
+import io.floe.storage.io.FileNames;
 import io.floe.storage.log.DirectoryLock;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -154,7 +155,7 @@ final class StoppedNode implements AutoCloseable {
 
   /// Commits this directory to a plan.
   void begin(byte[] planFile) throws IOException {
-    DurableFiles.createDirectories(dataDir.resolve(RECOVERY));
+    FileNames.createDirectories(dataDir.resolve(RECOVERY));
     DurableFiles.write(dataDir.resolve(RECOVERY).resolve(PENDING), planFile);
   }
 

@@ -21,6 +21,7 @@ import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.format.ChecksummedFile;
 import io.floe.storage.format.SegmentFooter;
 import io.floe.storage.format.StoreLayout;
+import io.floe.storage.io.FileNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
@@ -244,7 +245,7 @@ final class StoppedStore implements AutoCloseable {
     if (held.isEmpty()) {
       return;
     }
-    DurableFiles.createDirectories(directory);
+    FileNames.createDirectories(directory);
     for (RecoveryReport.Quarantined replica : held) {
       SegmentId id = replica.segment();
       StoreLayout layout = layoutOf(id);

@@ -18,7 +18,6 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -73,13 +72,8 @@ final class SecureStart {
   private static void whileLocked(ServerSettings settings, Runnable step) {
     SetupFailures.run(
         () -> {
-          try {
-            Files.createDirectories(settings.dataDir());
-            try (var _ = DirectoryLock.acquire(settings.dataDir())) {
-              step.run();
-            }
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
+          try (var _ = DirectoryLock.acquire(settings.dataDir())) {
+            step.run();
           } catch (StoreException e) {
             throw new CommandFailure(
                 e.category() == StoreException.Category.LOCKED

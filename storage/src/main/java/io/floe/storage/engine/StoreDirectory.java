@@ -3,14 +3,13 @@ package io.floe.storage.engine;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
 import io.floe.storage.format.StoreLayout;
+import io.floe.storage.io.FileNames;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.write.Disk;
 import io.floe.storage.write.StoreThread;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +37,7 @@ final class StoreDirectory {
   static StoreDirectory open(StoreSettings settings, SegmentStores.IoFactory ioFactory)
       throws StoreException, IOException {
     StoreLayout layout = new StoreLayout(settings.directory());
-    createDurably(layout.directory().toAbsolutePath());
+    FileNames.createDirectories(layout.directory());
     FileChannel lock =
         FileChannel.open(layout.lock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
@@ -51,19 +50,6 @@ final class StoreDirectory {
     } catch (StoreException | IOException | RuntimeException e) {
       lock.close();
       throw e;
-    }
-  }
-
-  /// A power loss that takes a directory's name away takes everything in it.
-  private static void createDurably(Path directory) throws IOException {
-    Path parent = directory.getParent();
-    if (parent == null || Files.isDirectory(directory)) {
-      return;
-    }
-    createDurably(parent);
-    Files.createDirectories(directory);
-    try (FileChannel names = FileChannel.open(parent, StandardOpenOption.READ)) {
-      names.force(true);
     }
   }
 

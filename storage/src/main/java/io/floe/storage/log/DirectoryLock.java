@@ -1,10 +1,10 @@
 package io.floe.storage.log;
 
 import io.floe.storage.StoreException;
+import io.floe.storage.io.FileNames;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,7 @@ public final class DirectoryLock implements AutoCloseable {
   public static DirectoryLock acquire(Path directory) throws StoreException {
     FileChannel channel = null;
     try {
-      Files.createDirectories(directory);
+      FileNames.createDirectories(directory);
       channel =
           FileChannel.open(
               directory.resolve(NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);

@@ -2,6 +2,7 @@ package io.floe.storage.log;
 
 import io.floe.storage.StoreException;
 import io.floe.storage.io.AlignedMemory;
+import io.floe.storage.io.FileNames;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
 import java.io.IOException;
@@ -114,7 +115,7 @@ public final class FramedLog implements AutoCloseable {
       Path directory, StorageIo io, LogSettings settings, EntryVisitor visitor)
       throws StoreException {
     try {
-      Files.createDirectories(directory);
+      FileNames.createDirectories(directory);
     } catch (IOException e) {
       throw LogFiles.failure("creating directory", directory, e);
     }

@@ -79,6 +79,17 @@ public final class FileNames {
     Files.delete(path);
   }
 
+  /// Creates a directory and its missing parents durably. A power loss that takes a directory's
+  /// name takes everything in it.
+  public static void createDirectories(Path directory) throws IOException {
+    Path parent = directory.toAbsolutePath().getParent();
+    if (parent != null && !Files.isDirectory(directory)) {
+      createDirectories(parent);
+      Files.createDirectories(directory);
+      syncDirectory(parent);
+    }
+  }
+
   public static void syncDirectory(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       throw new NotDirectoryException(directory.toString());
