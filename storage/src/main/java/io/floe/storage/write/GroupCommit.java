@@ -41,10 +41,6 @@ final class GroupCommit {
   /// A frame takes no further segment beyond this size.
   private static final int FRAME_BYTES = 4 << 20;
 
-  /// The part of a journal file that is kept for releases. On a full disk write-back stops, and
-  /// only deletions can make room for it.
-  private static final int RELEASES_SHARE = 16;
-
   private enum Phase {
     IDLE,
     WRITING,
@@ -236,7 +232,7 @@ final class GroupCommit {
   }
 
   private void drainSegments(ByteBuffer frame) {
-    long roomBytes = journal.roomBytes() - journal.capacityBytes() / RELEASES_SHARE;
+    long roomBytes = journal.roomBytes() - JournalSizes.bytesForReleases(journal.capacityBytes());
     ByteBuffer records = frame;
     SegmentTail tail;
     // A segment that was appended to since it joined this group waits for the next one.

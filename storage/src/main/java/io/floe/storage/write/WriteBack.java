@@ -32,15 +32,6 @@ final class WriteBack {
   /// The queue is flushed in rounds of up to this size, which share the syncs that create files.
   private static final int ROUND_SEGMENTS = 64;
 
-  /// About what a checkpoint should write to each file. Such a write costs little beside its bytes.
-  private static final long CHECKPOINT_SEGMENT_BYTES = 384 << 10;
-
-  /// A checkpoint of fewer segments is cheap in a journal of any size.
-  private static final int FEW_SEGMENTS = 8;
-
-  /// The journal grows this far ahead of its writes.
-  private static final long JOURNAL_LEAD_BYTES = 8 << 20;
-
   private final TailJournal journal;
   private final Backlog backlog;
   private final Flushes flushes;
@@ -201,10 +192,9 @@ final class WriteBack {
 
   /// Decides whether the journal should grow now.
   void planJournal() {
-    long capacityBytes = journal.capacityBytes();
     boolean isWanted =
-        plannedJournalBytes() > capacityBytes
-            && capacityBytes - journal.framePosition() < JOURNAL_LEAD_BYTES + capacityBytes / 16
+        JournalSizes.isGrowthDue(
+                journal.capacityBytes(), journal.framePosition(), plannedJournalBytes())
             && needs(journal.generation() - 1);
     if (isWanted != wantsLargerJournal) {
       wantsLargerJournal = isWanted;
@@ -290,12 +280,8 @@ final class WriteBack {
     return (double) journal.framePosition() / (double) plannedJournalBytes();
   }
 
-  /// The checkpoint flushes each dirty segment once for each file, so many need large files.
   private long plannedJournalBytes() {
-    long wantedBytes = Math.min(journalBytesMax, dirty.inherited() * CHECKPOINT_SEGMENT_BYTES);
-    return dirty.inherited() < FEW_SEGMENTS
-        ? journal.capacityBytes()
-        : Math.max(journal.capacityBytes(), wantedBytes);
+    return JournalSizes.plannedBytes(journal.capacityBytes(), dirty.inherited(), journalBytesMax);
   }
 
   private long nanosUntilSyncIsDue(long maxNanos) {
