@@ -45,7 +45,7 @@ final class ListenerProbe {
         unreachable = "unknown host " + target.getHostString();
         continue;
       }
-      try (Socket socket = new Socket()) {
+      try (Socket socket = new ProbeSocket()) {
         socket.connect(target, (int) CONNECT_TIMEOUT.toMillis());
         socket.setSoTimeout((int) ANSWER_TIMEOUT.toMillis());
         socket.setTcpNoDelay(true);
