@@ -111,7 +111,7 @@ final class MediaPlane implements AutoCloseable {
       driver =
           MediaDriver.launch(
               endpoints.install(driverContext(settings, directory, driverThread, onError)));
-      aeron = Aeron.connect(clientContext(directory, onError));
+      aeron = Aeron.connect(clientContext(settings, directory, onError));
       aeron.conductorAgentInvoker().start();
       aeron.addCloseHandler(onUnmap);
       for (int i = 0; i < Lane.COUNT; i++) {
@@ -187,10 +187,13 @@ final class MediaPlane implements AutoCloseable {
         .errorHandler(onError::accept);
   }
 
-  private static Aeron.Context clientContext(Path directory, Consumer<Throwable> onError) {
+  static Aeron.Context clientContext(
+      TransportSettings settings, Path directory, Consumer<Throwable> onError) {
     return new Aeron.Context()
         .aeronDirectoryName(directory.toString())
         .useConductorAgentInvoker(true)
+        // After a pause of the process, the client may run before the driver does.
+        .driverTimeoutMs(settings.pauseMax().toMillis())
         .keepAliveIntervalNs(TimeUnit.MILLISECONDS.toNanos(100))
         .epochClock(STEADY_CLOCK)
         .nanoClock(SystemNanoClock.INSTANCE)

@@ -73,4 +73,13 @@ class MediaPlaneTest {
         });
     return Objects.requireNonNull(plane.publication(registration));
   }
+
+  @Test
+  void theClientWaitsForItsDriverAsLongAsTheProcessMayPause() {
+    TransportSettings settings = Station.settings(1, 1).pauseMax(Duration.ofSeconds(90)).build();
+
+    var client = MediaPlane.clientContext(settings, Path.of("unused"), _ -> {});
+
+    assertThat(client.driverTimeoutMs()).isEqualTo(90_000);
+  }
 }
