@@ -19,7 +19,7 @@ final class SendEndpoint extends SendChannelEndpoint {
   private final UdpEndpoints owner;
   private final NanoClock clock;
   private final Blocks blocks = new Blocks();
-  private final TailProbe[] probes = new TailProbe[Lane.COUNT];
+  private final TailProbes[] probes = new TailProbes[Lane.COUNT];
   private WakeableIdle.Readiness readiness = new WakeableIdle.Readiness();
   private volatile @Nullable BlockSender sender;
 
@@ -29,7 +29,7 @@ final class SendEndpoint extends SendChannelEndpoint {
     this.owner = owner;
     this.clock = context.senderCachedNanoClock();
     for (int lane = 0; lane < Lane.COUNT; lane++) {
-      probes[lane] = new TailProbe(lane);
+      probes[lane] = new TailProbes(lane);
     }
   }
 
@@ -60,9 +60,12 @@ final class SendEndpoint extends SendChannelEndpoint {
     UnsafeBuffer block = blocks.wrap(buffer);
     BlockSender open = sender;
     if (open == null || !Datagrams.isBlock(block)) {
+      if (Datagrams.isHeartbeat(block)) {
+        probes[laneOf(block)].onHeartbeat(block);
+      }
       return super.send(buffer);
     }
-    int lane = Lane.of(Datagrams.field(block, DataHeaderFlyweight.STREAM_ID_FIELD_OFFSET));
+    int lane = laneOf(block);
     long nowNanos = clock.nanoTime();
     if (!open.send(lane, block, nowNanos)) {
       return 0;
@@ -73,10 +76,15 @@ final class SendEndpoint extends SendChannelEndpoint {
     return length;
   }
 
+  private static int laneOf(UnsafeBuffer packet) {
+    return Lane.of(Datagrams.field(packet, DataHeaderFlyweight.STREAM_ID_FIELD_OFFSET));
+  }
+
   void sendDueProbes(long nowNanos) {
-    for (TailProbe probe : probes) {
-      if (probe.isDue(nowNanos)) {
-        super.send(probe.take());
+    for (TailProbes ofLane : probes) {
+      ByteBuffer due;
+      while ((due = ofLane.poll(nowNanos)) != null) {
+        super.send(due);
       }
     }
   }

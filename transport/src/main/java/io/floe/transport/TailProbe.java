@@ -13,6 +13,10 @@ import org.agrona.DirectBuffer;
 /// An early heartbeat after a lane's last datagram. A receiver notices a lost datagram only when a
 /// later one arrives, and Aeron's own heartbeat follows after 100 ms.
 ///
+/// It also accompanies Aeron's heartbeats from the start of a term. The padding at the previous
+/// term's end can put those beyond the receiver's window. The receiver then drops them, and would
+/// never ask for a window that was lost whole.
+///
 /// Thread-safety: the driver's thread.
 final class TailProbe {
   /// Longer than the pause between the messages of a busy lane.
@@ -45,6 +49,16 @@ final class TailProbe {
       isArmed = true;
       sentNanos = nowNanos;
     }
+  }
+
+  /// Whether the last block was of this publication.
+  boolean follows(int publication) {
+    return publication == heartbeat.sessionId();
+  }
+
+  /// The driver has sent a heartbeat of the publication that this probe follows.
+  void onHeartbeat(DirectBuffer sent) {
+    isArmed |= Datagrams.field(sent, TERM_ID_FIELD_OFFSET) - heartbeat.termId() == 1;
   }
 
   boolean isDue(long nowNanos) {
