@@ -21,6 +21,7 @@ import io.floe.multijvm.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -42,6 +43,10 @@ final class RollingUpgradeMultiJvmTest {
           + HIGHEST
           + ", but this release of Floe supports only level 1";
   private static final int PROGRESS = 60;
+
+  /// The load rolls several segments a second, and a node that lagged gets none for a minute or
+  /// two.
+  private static final Duration REPAIR_LIMIT = Duration.ofMinutes(8);
 
   /// Frequent snapshots, so that a node that is rolled back reads one of today's code.
   private static final ClusterOptions OPTIONS =
@@ -205,7 +210,7 @@ final class RollingUpgradeMultiJvmTest {
   /// No node is ever safe to stop, because the topic workload creates topics with one replica.
   private static void awaitHealthy(TestCluster cluster, int node)
       throws IOException, InterruptedException {
-    long end = System.nanoTime() + READY_LIMIT.toNanos();
+    long end = System.nanoTime() + REPAIR_LIMIT.toNanos();
     while (true) {
       ClusterHealth health = Tool.retry(cluster, node, READY_LIMIT, log -> log.cluster().health());
       if (health.isHealthy()) {

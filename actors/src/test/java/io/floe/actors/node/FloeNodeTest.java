@@ -28,9 +28,9 @@ import io.floe.model.batch.BatchInfo;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.engine.SegmentStores;
+import io.floe.testsupport.disk.DirectoryContents;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,12 +69,9 @@ class FloeNodeTest {
   }
 
   private List<Path> files(String suffix) throws IOException {
-    try (Stream<Path> all = Files.walk(dir.resolve("store"))) {
-      return all.filter(file -> file.getFileName().toString().endsWith(suffix)).sorted().toList();
-    } catch (UncheckedIOException e) {
-      // A file went away under the walk.
-      return files(suffix);
-    }
+    return DirectoryContents.files(dir.resolve("store")).stream()
+        .filter(file -> file.getFileName().toString().endsWith(suffix))
+        .toList();
   }
 
   @Test

@@ -22,6 +22,7 @@ import io.floe.model.TopicId;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicNames;
+import io.floe.testsupport.disk.DirectoryContents;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -55,12 +56,10 @@ class RetentionTest {
     return FloeNode.start(TestNode.settings(dir, LOOKS_OFTEN));
   }
 
-  private List<Path> logFiles() throws IOException {
-    try (Stream<Path> files = Files.walk(dir)) {
-      return files
-          .filter(file -> file.toString().matches(".*/segments/[^/]+/[^/]+\\.log"))
-          .toList();
-    }
+  private List<Path> logFiles() {
+    return DirectoryContents.files(dir).stream()
+        .filter(file -> file.toString().matches(".*/segments/[^/]+/[^/]+\\.log"))
+        .toList();
   }
 
   private static void eventually(BooleanSupplier isSo) {
@@ -72,11 +71,7 @@ class RetentionTest {
   }
 
   private boolean hasLogFiles(int most) {
-    try {
-      return logFiles().size() <= most;
-    } catch (IOException | UncheckedIOException walkedWhileTheyWent) {
-      return false;
-    }
+    return logFiles().size() <= most;
   }
 
   private static PartitionRecord record(FloeNode node) {
