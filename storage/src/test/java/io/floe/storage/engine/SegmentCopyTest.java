@@ -71,7 +71,7 @@ class SegmentCopyTest {
   private static final long END = 100 + BATCHES;
 
   /// Tries at a crash where it matters which names are lost.
-  private static final int LOSSES = 8;
+  private static final int LOSSES = Boolean.getBoolean("floe.test.full") ? 8 : 2;
 
   private long lossSeed = 1;
 

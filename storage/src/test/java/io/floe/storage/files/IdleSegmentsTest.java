@@ -27,7 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Many partitions of which most are idle: no open file, no block in memory, kilobytes on disk.
 class IdleSegmentsTest {
-  private static final int SEGMENTS = Integer.getInteger("floe.test.segments", 2_000);
+  private static final int SEGMENTS =
+      Integer.getInteger("floe.test.segments", Boolean.getBoolean("floe.test.full") ? 2_000 : 800);
 
   @TempDir(factory = MemoryDirectory.class)
   Path directory;
