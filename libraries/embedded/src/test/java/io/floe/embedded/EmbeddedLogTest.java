@@ -494,22 +494,27 @@ class EmbeddedLogTest {
       assertFull(() -> log.topic("new"));
       assertThat(log.topics()).containsExactly("old", "t");
       isFull.set(false);
-      while (true) {
-        try {
-          cursor.commit();
-          break;
-        } catch (EmbeddedException e) {
-          // The store looks for room again now and then.
-          assertThat(e.reason()).isEqualTo(EmbeddedException.Reason.NO_SPACE);
-        }
-      }
-      assertThat(topic.deleteBefore(100)).isEqualTo(100);
-      log.deleteTopic("old");
+      onceThereIsRoom(cursor::commit);
+      onceThereIsRoom(() -> assertThat(topic.deleteBefore(100)).isEqualTo(100));
+      onceThereIsRoom(() -> log.deleteTopic("old"));
     }
     try (EmbeddedLog log = EmbeddedLog.open(dir.resolve("log"))) {
       assertThat(log.topics()).containsExactly("t");
       assertThat(log.topic("t").beginOffset()).isEqualTo(100);
       assertThat(log.topic("t").cursor("c").position()).isEqualTo(5);
+    }
+  }
+
+  /// The shortage lasts until every refused flush has been repeated. The first of them may already
+  /// make room for one change.
+  private static void onceThereIsRoom(Runnable change) {
+    while (true) {
+      try {
+        change.run();
+        return;
+      } catch (EmbeddedException e) {
+        assertThat(e.reason()).isEqualTo(EmbeddedException.Reason.NO_SPACE);
+      }
     }
   }
 
