@@ -9,11 +9,12 @@ import io.floe.actors.node.HostPort;
 import io.floe.cli.Floe;
 import io.floe.cli.process.ReadyLine;
 import io.floe.server.ServerSettings;
-import io.floe.testsupport.disk.DirectoryContents;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -137,8 +138,16 @@ final class RunningNodeTest {
   }
 
   private static long sizeBytes(Path directory) throws IOException {
-    return DirectoryContents.files(directory).stream()
-        .mapToLong(file -> file.toFile().length())
-        .sum();
+    try (Stream<Path> files = Files.walk(directory)) {
+      return files.filter(Files::isRegularFile).mapToLong(RunningNodeTest::size).sum();
+    }
+  }
+
+  private static long size(Path file) {
+    try {
+      return Files.size(file);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }
