@@ -112,12 +112,6 @@ final class Datagrams {
     return type == HDR_TYPE_PAD || (type == HDR_TYPE_DATA && field(bytes, 0) > 0);
   }
 
-  static boolean isHeartbeat(DirectBuffer bytes) {
-    return bytes.capacity() == HEADER_LENGTH
-        && type(bytes, 0) == HDR_TYPE_DATA
-        && field(bytes, 0) == 0;
-  }
-
   static int field(DirectBuffer bytes, int at) {
     return bytes.getInt(at, LITTLE_ENDIAN);
   }

@@ -60,7 +60,7 @@ final class SendEndpoint extends SendChannelEndpoint {
     UnsafeBuffer block = blocks.wrap(buffer);
     BlockSender open = sender;
     if (open == null || !Datagrams.isBlock(block)) {
-      if (Datagrams.isHeartbeat(block)) {
+      if (DataHeaderFlyweight.isHeartbeat(block, length)) {
         probes[laneOf(block)].onHeartbeat(block);
       }
       return super.send(buffer);
