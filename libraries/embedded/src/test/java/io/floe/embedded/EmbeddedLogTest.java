@@ -13,6 +13,7 @@ import io.floe.storage.StoreSettings;
 import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.Errno;
 import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.testsupport.Waits;
 import io.floe.testsupport.disk.Fault;
 import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.PowerLoss;
@@ -363,10 +364,10 @@ class EmbeddedLogTest {
   /// A log whose disk is full for some writes.
   private EmbeddedLog openOnFullDisk(Predicate<Transfer> isFull)
       throws StoreException, IOException {
-    return openOnFullDisk(isFull, 64 << 20);
+    return EmbeddedLog.on(storeOnFullDisk(isFull, 64 << 20), EmbeddedSettings.DEFAULT);
   }
 
-  private EmbeddedLog openOnFullDisk(Predicate<Transfer> isFull, long writeBackBytes)
+  private SegmentStore storeOnFullDisk(Predicate<Transfer> isFull, long writeBackBytes)
       throws StoreException, IOException {
     FaultyIo io = FaultyIo.around(FileChannelIo.create(32), dir.resolve("attic"), 1);
     io.add(
@@ -385,7 +386,7 @@ class EmbeddedLogTest {
             usual.indexIntervalBytes(),
             usual.hotFileBytes(),
             usual.poolFilesMax());
-    return EmbeddedLog.on(SegmentStores.open(settings, io), EmbeddedSettings.DEFAULT);
+    return SegmentStores.open(settings, io);
   }
 
   /// No file grows on a full disk.
@@ -470,7 +471,8 @@ class EmbeddedLogTest {
     }
     AtomicBoolean isFull = new AtomicBoolean();
     // The journal takes the catalog's changes until the memory for write-back is full.
-    try (EmbeddedLog log = openOnFullDisk(write -> isFull.get() && isGrowing(write), 64 << 10)) {
+    SegmentStore store = storeOnFullDisk(write -> isFull.get() && isGrowing(write), 64 << 10);
+    try (EmbeddedLog log = EmbeddedLog.on(store, EmbeddedSettings.DEFAULT)) {
       EmbeddedTopic topic = log.topic("t");
       topic.append(bytes("r100"));
       EmbeddedCursor cursor = topic.cursor("c");
@@ -494,27 +496,16 @@ class EmbeddedLogTest {
       assertFull(() -> log.topic("new"));
       assertThat(log.topics()).containsExactly("old", "t");
       isFull.set(false);
-      onceThereIsRoom(cursor::commit);
-      onceThereIsRoom(() -> assertThat(topic.deleteBefore(100)).isEqualTo(100));
-      onceThereIsRoom(() -> log.deleteTopic("old"));
+      // The shortage lasts until every refused flush has been repeated.
+      Waits.eventually(() -> store.shortage() == null);
+      cursor.commit();
+      assertThat(topic.deleteBefore(100)).isEqualTo(100);
+      log.deleteTopic("old");
     }
     try (EmbeddedLog log = EmbeddedLog.open(dir.resolve("log"))) {
       assertThat(log.topics()).containsExactly("t");
       assertThat(log.topic("t").beginOffset()).isEqualTo(100);
       assertThat(log.topic("t").cursor("c").position()).isEqualTo(5);
-    }
-  }
-
-  /// The shortage lasts until every refused flush has been repeated. The first of them may already
-  /// make room for one change.
-  private static void onceThereIsRoom(Runnable change) {
-    while (true) {
-      try {
-        change.run();
-        return;
-      } catch (EmbeddedException e) {
-        assertThat(e.reason()).isEqualTo(EmbeddedException.Reason.NO_SPACE);
-      }
     }
   }
 
