@@ -25,6 +25,7 @@ import io.floe.storage.files.DataFileOpener;
 import io.floe.storage.files.FilePool;
 import io.floe.storage.files.GroupedTasks;
 import io.floe.storage.files.IdleSegments;
+import io.floe.storage.files.IndexBudget;
 import io.floe.storage.files.JournalAllocator;
 import io.floe.storage.files.MaintenanceThread;
 import io.floe.storage.files.NewSegmentTable;
@@ -214,7 +215,15 @@ final class FileSegmentStore implements SegmentStore {
         new Checkpointer(layout, tuning, thread, state.backlog(), disk, held.unsealed());
     filesThread.start(
         "floe-store-files",
-        List.of(opener, preparer, idle, newSegments, journal, reserveWatch, checkpointer));
+        List.of(
+            opener,
+            preparer,
+            idle,
+            new IndexBudget(held.tails()),
+            newSegments,
+            journal,
+            reserveWatch,
+            checkpointer));
     maintenance.start("floe-store-maintenance", List.of(pool));
     LOG.atInfo()
         .addKeyValue("path", layout.directory())

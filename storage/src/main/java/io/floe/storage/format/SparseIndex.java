@@ -35,7 +35,7 @@ public final class SparseIndex {
   public synchronized void add(long offset, long position, long digest, long maxTimestampBefore) {
     int at = size * LONGS;
     if (at == entries.length) {
-      entries = Arrays.copyOf(entries, entries.length * 2);
+      entries = Arrays.copyOf(entries, LONGS * (size + Math.max(4, size / 4)));
     }
     entries[at] = offset;
     entries[at + 1] = position;

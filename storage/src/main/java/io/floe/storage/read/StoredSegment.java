@@ -166,9 +166,9 @@ public final class StoredSegment {
         && System.nanoTime() - unreadableSinceNanos < UNREADABLE_NANOS;
   }
 
-  /// Nothing is appended for now. Behind damage no header leads on, only an entry: there each one
-  /// is kept.
-  public synchronized void becameIdle() {
+  /// Trades the speed of lookups for memory. A damaged segment keeps all entries, because only they
+  /// lead past the damage.
+  public synchronized void thinIndex() {
     if (index != null && damaged.isEmpty()) {
       index.thin(SparseIndex.IDLE_INTERVAL_BYTES);
     }

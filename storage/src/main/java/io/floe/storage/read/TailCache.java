@@ -23,6 +23,11 @@ public final class TailCache {
     return at < 0 ? null : chunks.get(at);
   }
 
+  /// The position of the first byte that is in memory, or 0 if there is none.
+  public synchronized long startPosition() {
+    return chunks.isEmpty() ? 0 : chunks.getFirst().position();
+  }
+
   /// The chunk of the writer's next byte, a new one if none holds it.
   ///
   /// @param neededBytes what the writer has to put from there on

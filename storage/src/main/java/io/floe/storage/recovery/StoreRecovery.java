@@ -443,7 +443,7 @@ public final class StoreRecovery {
     StoredSegment stored = stored(id);
     stored.show(verdict.spec().baseOffset(), verdict.end(), verdict.position(), verdict.index());
     stored.damaged(marked.damaged());
-    stored.becameIdle();
+    stored.thinIndex();
     recovered.add(
         new RecoveredTail(
             new RecoveredSegment(

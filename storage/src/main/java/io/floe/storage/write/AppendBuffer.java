@@ -150,6 +150,9 @@ final class AppendBuffer {
       offset += BatchHeader.lastOffsetDelta(batches, at) + 1L;
       to += sizeBytes;
       at += sizeBytes;
+      if (ends.isAboutToGrow()) {
+        ends.forgetBefore(cache.startPosition());
+      }
       ends.add(offset, to, running);
     }
     digest = running;

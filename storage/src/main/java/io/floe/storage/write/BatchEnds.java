@@ -6,8 +6,8 @@ import java.util.Arrays;
 /// slice for a follower and its digests are found without walking over headers.
 ///
 /// The first entry is a boundary before the oldest batch that it knows; the last one is the
-/// segment's end. It grows with use, up to [#SIZE_MAX], then it forgets the oldest: thousands of
-/// idle segments cost nothing.
+/// segment's end. It grows with use, up to [#SIZE_MAX], and forgets the oldest at that size or when
+/// their batches have left the tail cache, which thereby bounds the entries of all segments.
 ///
 /// Thread-safety: none; the tail's lock.
 final class BatchEnds {
@@ -20,6 +20,7 @@ final class BatchEnds {
   static final int NO_BOUNDARY = -2;
 
   private static final int SIZE_MIN = 4;
+  private static final int SIZE_KEPT = 64;
   private static final int LONGS = 3;
 
   private long[] entries = new long[SIZE_MIN * LONGS];
@@ -38,6 +39,18 @@ final class BatchEnds {
     first = 0;
     size = 0;
     add(offset, position, digest);
+  }
+
+  /// Whether the next entry would enlarge an array that is not small any more.
+  boolean isAboutToGrow() {
+    return size >= SIZE_KEPT && size < SIZE_MAX && size == entries.length / LONGS;
+  }
+
+  /// Forgets the boundaries before a position, except for the last one.
+  void forgetBefore(long position) {
+    int count = Math.min(size - 1, floorByPosition(position - 1) + 1);
+    first = at(count) / LONGS;
+    size -= count;
   }
 
   final void add(long offset, long position, long digest) {

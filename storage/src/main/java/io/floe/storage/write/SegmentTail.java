@@ -686,7 +686,7 @@ public final class SegmentTail implements OpenSegment, Journaled {
     lastBlockCrc = crcOf(lastBlock.flip());
     state = State.COLD;
     stored.cache.clear();
-    stored.becameIdle();
+    stored.thinIndex();
     buffer.forgetBoundaries();
     return true;
   }

@@ -211,6 +211,28 @@ class UnsyncedSliceTest {
   }
 
   @Test
+  void forgetsTheBoundariesOfEvictedBatches() throws Exception {
+    try (SegmentStore store =
+        open("store", 64 << 10, 30_000_000_000L, () -> FileChannelIo.create(32))) {
+      TestLog log = TestLog.open(store, TestLog.spec(1));
+      SegmentTail tail = (SegmentTail) log.segment();
+      log.append(TestLog.batch(2_000, 0, 1));
+      long digest = tail.digest();
+      for (int i = 1; i < BatchEnds.SIZE_MAX - 1; i++) {
+        log.append(TestLog.batch(2_000, i, 1));
+        try (TailSlice slice = slice(log, 100 + i, 1)) {
+          assertThat(slice.digest()).isEqualTo(tail.digest());
+        }
+        if (i % 128 == 0) {
+          log.awaitDurable();
+        }
+      }
+      assertThat(tail.digestAt(101)).isEmpty();
+      assertThat(store.reads().digestAt(ID, 101)).isEqualTo(digest);
+    }
+  }
+
+  @Test
   void remembersOnlyTheLatestBatches() throws Exception {
     try (SegmentStore store = open("store")) {
       TestLog log = TestLog.open(store, TestLog.spec(1));

@@ -114,13 +114,17 @@ final class LoadedTarget implements AutoCloseable {
   /// Waits until every node knows a new topic, and each of its partitions has taken a batch.
   static void awaitTopic(ClusterConnection connection, String topic, ProduceLoad load)
       throws InterruptedException {
-    // Kafka answers a creation before its other brokers have heard of the topic.
+    // Kafka answers a creation before its other brokers have heard of the topic, and leads none of
+    // thousands of partitions until it has created them all, which can take minutes.
     for (long end = System.nanoTime() + LIMIT.toNanos(); ; Thread.sleep(100)) {
       try {
         connection.loadGenerator(topic).produceToEveryPartition(load, LIMIT);
         return;
       } catch (RemoteException e) {
-        if (e.kind() != RemoteException.Kind.UNKNOWN_TOPIC || System.nanoTime() - end > 0) {
+        boolean isPending =
+            e.kind() == RemoteException.Kind.UNKNOWN_TOPIC
+                || e.kind() == RemoteException.Kind.TIMEOUT;
+        if (!isPending || System.nanoTime() - end > 0) {
           throw e;
         }
       }
