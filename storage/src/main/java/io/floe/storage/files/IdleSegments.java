@@ -16,21 +16,31 @@ import io.floe.storage.write.SegmentTail;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /// Takes the memory and the open file from segments that are not appended to, and reads a segment's
 /// last block back when it is needed again.
 ///
 /// Thread-safety: the files thread.
 public final class IdleSegments implements MaintenanceThread.Duty {
+  /// Write-back waits while a batch is woken.
+  static final int WAKES_MAX = 64;
+
+  private static final long BLOCK_BYTES = Disk.BLOCK_BYTES;
+
   private final StoreLayout layout;
   private final StoreSettings settings;
   private final long idleNanos;
   private final AppendPipeline appends;
   private final Disk disk;
   private final Collection<SegmentTail> tails;
-  private final MemorySegment block = AlignedMemory.allocate(Arena.ofAuto(), Disk.BLOCK_BYTES);
+  private final MemorySegment blocks =
+      AlignedMemory.allocate(Arena.ofAuto(), WAKES_MAX * BLOCK_BYTES);
   private long lastCoolNanos = System.nanoTime();
 
   public IdleSegments(
@@ -61,26 +71,63 @@ public final class IdleSegments implements MaintenanceThread.Duty {
     }
   }
 
-  /// Makes a COLD segment ready for appends.
-  void wake(SegmentTail tail) throws StoreException, IOException {
-    StorageFile file = disk.openBlocks(layout.log(tail.spec().id()), StorageIo.Mode.READ);
+  /// Makes up to [#WAKES_MAX] COLD segments ready for appends, with all their reads in flight at
+  /// once.
+  ///
+  /// @return the segments whose files could not be opened for now
+  Map<SegmentTail, StoreException> wake(List<SegmentTail> cold) throws StoreException, IOException {
+    Map<SegmentTail, StoreException> shortages = new HashMap<>();
+    List<LastBlock> reads = new ArrayList<>();
     try {
-      long end = tail.durable().position();
-      long start = AlignedMemory.roundDown(end, Disk.BLOCK_BYTES);
-      block.fill((byte) 0);
-      if (start < end) {
-        disk.read(file, start, block);
+      for (SegmentTail tail : cold) {
+        try {
+          reads.add(startRead(tail, blocks.asSlice(reads.size() * BLOCK_BYTES, BLOCK_BYTES)));
+        } catch (StoreException e) {
+          shortages.put(tail, e.requireNoSpace());
+        }
       }
-      if (tail.isEndUnverified()) {
-        verifyEnd(tail, file);
-      }
-      if (!tail.wake(block)) {
-        throw new StoreException(
-            StoreException.Category.DAMAGED,
-            file.path() + " at position " + start + " is not what was written");
+      for (LastBlock read : reads) {
+        restore(read);
       }
     } finally {
-      disk.io().close(file);
+      for (LastBlock read : reads) {
+        // After a failure, the kernel may still write to the block.
+        var _ = read.done.exceptionally(_ -> 0).join();
+        disk.io().close(read.file);
+      }
+    }
+    return shortages;
+  }
+
+  private record LastBlock(
+      SegmentTail tail,
+      StorageFile file,
+      long position,
+      MemorySegment block,
+      CompletableFuture<Integer> done) {}
+
+  private LastBlock startRead(SegmentTail tail, MemorySegment block) throws StoreException {
+    StorageFile file = disk.openBlocks(layout.log(tail.spec().id()), StorageIo.Mode.READ);
+    long end = tail.durable().position();
+    long start = AlignedMemory.roundDown(end, Disk.BLOCK_BYTES);
+    block.fill((byte) 0);
+    CompletableFuture<Integer> done =
+        start < end ? disk.startRead(file, start, block) : CompletableFuture.completedFuture(0);
+    return new LastBlock(tail, file, start, block, done);
+  }
+
+  private void restore(LastBlock read) throws StoreException, IOException {
+    int result = Disk.await(read.done);
+    if (result < 0) {
+      throw Disk.failed("read", read.file.path(), result);
+    }
+    if (read.tail.isEndUnverified()) {
+      verifyEnd(read.tail, read.file);
+    }
+    if (!read.tail.wake(read.block)) {
+      throw new StoreException(
+          StoreException.Category.DAMAGED,
+          read.file.path() + " at position " + read.position + " is not what was written");
     }
   }
 

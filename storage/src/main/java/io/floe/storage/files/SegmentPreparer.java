@@ -32,9 +32,6 @@ public final class SegmentPreparer implements MaintenanceThread.Duty {
 
   private static final long RETRY_MILLIS = 200;
 
-  /// Write-back waits for a batch, and waking a segment takes a read.
-  private static final int WAKES_MAX = 64;
-
   private static final int BATCH_MAX = 4096;
 
   /// The components that a preparation uses.
@@ -102,18 +99,14 @@ public final class SegmentPreparer implements MaintenanceThread.Duty {
     }
     SegmentTail next;
     while (fresh.size() < BATCH_MAX
-        && cold.size() < WAKES_MAX
+        && cold.size() < IdleSegments.WAKES_MAX
         && (next = toPrepare.poll()) != null) {
       begin(next, fresh, cold);
     }
-    for (SegmentTail tail : cold) {
-      try {
-        noteUnsyncedWrites(tail);
-        parts.idle.wake(tail);
-        end(tail, null);
-      } catch (StoreException e) {
-        end(tail, e.requireNoSpace());
-      }
+    // Each file is open until its batch is read.
+    int step = Math.min(IdleSegments.WAKES_MAX, parts.budget.createdMax());
+    for (int from = 0; from < cold.size(); from += step) {
+      wake(cold.subList(from, Math.min(cold.size(), from + step)));
     }
     if (!fresh.isEmpty()) {
       Map<SegmentTail, StoreException> shortages = create(fresh);
@@ -148,6 +141,22 @@ public final class SegmentPreparer implements MaintenanceThread.Duty {
   private void noteUnsyncedWrites(SegmentTail tail) throws StoreException {
     if (tail.spec().isSyncedLater()) {
       parts.bootMarker.begin();
+    }
+  }
+
+  private void wake(List<SegmentTail> tails) throws StoreException, IOException {
+    List<SegmentTail> noted = new ArrayList<>();
+    for (SegmentTail tail : tails) {
+      try {
+        noteUnsyncedWrites(tail);
+        noted.add(tail);
+      } catch (StoreException e) {
+        end(tail, e.requireNoSpace());
+      }
+    }
+    Map<SegmentTail, StoreException> shortages = parts.idle.wake(noted);
+    for (SegmentTail tail : noted) {
+      end(tail, shortages.get(tail));
     }
   }
 

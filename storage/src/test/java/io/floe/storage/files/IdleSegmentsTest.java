@@ -109,6 +109,30 @@ class IdleSegmentsTest {
     }
   }
 
+  @Test
+  void segmentsThatWakeTogetherGetTheirOwnLastBlocks() throws Exception {
+    int segments = 2 * IdleSegments.WAKES_MAX + 1;
+    try (SegmentStore store = open()) {
+      List<TestLog> logs = new ArrayList<>();
+      for (int id = 1; id <= segments; id++) {
+        logs.add(TestLog.open(store, TestLog.spec(id)));
+        logs.getLast().append(TestLog.batch(id, id, 1));
+      }
+      for (TestLog log : logs) {
+        Waits.eventually(() -> ((SegmentTail) log.segment()).state() == SegmentTail.State.COLD);
+      }
+      logs.forEach(log -> log.segment().reserve(100));
+      for (TestLog log : logs) {
+        log.append(TestLog.batch(1, 0, 1));
+      }
+    }
+    try (SegmentStore store = open()) {
+      assertThat(store.recovered())
+          .hasSize(segments)
+          .allMatch(each -> each.endOffset() == 102 && each.damaged().isEmpty());
+    }
+  }
+
   /// With so many a group takes a while to be put together, and some are appended to meanwhile.
   @Test
   void busySegmentsAreInEachGroupOnce() throws Exception {

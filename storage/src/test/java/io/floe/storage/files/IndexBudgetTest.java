@@ -1,7 +1,6 @@
 package io.floe.storage.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
@@ -13,6 +12,7 @@ import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.format.SparseIndex;
 import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.storage.write.SegmentTail;
+import io.floe.testsupport.Waits;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -48,7 +48,7 @@ class IndexBudgetTest {
       }
       log.awaitDurable();
       SparseIndex index = ((SegmentTail) log.segment()).index();
-      await().until(() -> index.size() < FRAME_BATCHES);
+      Waits.eventually(() -> index.size() < FRAME_BATCHES);
       try (LogSlice slice = store.reads().read(new SegmentId(1), 300_001, 300_002, 1 << 20)) {
         assertThat(slice.asBuffer()).isEqualTo(TestLog.stamped(batches[0], 300_001));
       }
