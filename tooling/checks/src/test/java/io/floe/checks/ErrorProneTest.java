@@ -45,7 +45,7 @@ final class ErrorProneTest {
   private static final String THIS_RELEASE = Integer.toString(Runtime.version().feature());
 
   /// A commit on main that passed this test. Every file that differs from it is checked.
-  private static final String CHECKED_COMMIT = "b982250a";
+  private static final String CHECKED_COMMIT = "dab4adbb";
 
   private static CheckedSources checked;
 
