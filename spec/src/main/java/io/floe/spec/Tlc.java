@@ -34,6 +34,7 @@ public final class Tlc implements AutoCloseable {
           "Groups.tla",
           "Journal.tla",
           "Compaction.tla",
+          "Tiering.tla",
           "Transactions.tla",
           "TransactionalOffsets.tla");
 
@@ -91,10 +92,18 @@ public final class Tlc implements AutoCloseable {
     return check("Journal", configuration);
   }
 
+  /// Checks a configuration of tiered storage, e.g. `tiering/small/Pins.cfg`.
+  public TlcResult checkTiering(String configuration) {
+    return check("Tiering", configuration);
+  }
+
   /// Checks a configuration, of whichever module its directory says.
   TlcResult checkAny(String configuration) {
     if (configuration.startsWith("compaction/")) {
       return checkCompaction(configuration);
+    }
+    if (configuration.startsWith("tiering/")) {
+      return checkTiering(configuration);
     }
     if (configuration.startsWith("journal/")) {
       return checkJournal(configuration);
