@@ -37,6 +37,7 @@
     <module>tooling/simulation</module>
     <module>actors</module>
     <module>services/gateway</module>
+    <module>services/s3</module>
     <module>libraries/admin-client</module>
     <module>services/server</module>
     <module>tooling/test-cluster</module>
@@ -84,6 +85,7 @@
     <pekko.connectors.kafka.version>1.2.0</pekko.connectors.kafka.version>
     <agrona.version>2.4.1</agrona.version>
     <aeron.version>1.51.0</aeron.version>
+    <aws.version>2.59.7</aws.version>
     <jackson.version>2.20.1</jackson.version>
     <nimbus.version>10.10</nimbus.version>
     <scram.version>3.4</scram.version>
@@ -159,6 +161,8 @@
       <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>${agrona.version}</version></dependency>
       <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId><version>${aeron.version}</version></dependency>
       <dependency><groupId>io.aeron</groupId><artifactId>aeron-driver</artifactId><version>${aeron.version}</version></dependency>
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws.version}</version></dependency>
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId><version>${aws.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk-platform-logging</artifactId><version>${slf4j.version}</version></dependency>

@@ -111,18 +111,28 @@ ensure_mkfs() {
   command -v mkfs.btrfs >/dev/null || install_package btrfs-progs btrfs-progs || true
 }
 
-# Installs helm from conda-forge into target/helm, if micromamba is there and that is allowed.
-# Without helm the tests of the chart are skipped.
-ensure_helm() {
-  if command -v helm >/dev/null || [[ -x $WORK_DIR/helm/bin/helm || ${FLOE_NO_INSTALL:-0} == 1 ]] ||
+# Installs the package $3 from conda-forge into target/$2, unless its program $1 is installed, or
+# micromamba is missing or not allowed. Without the program its tests are skipped.
+ensure_conda_program() {
+  local program=$1 home=$WORK_DIR/$2 package=$3
+  if command -v "$program" >/dev/null || [[ -x $home/bin/$program || ${FLOE_NO_INSTALL:-0} == 1 ]] ||
     ! command -v micromamba >/dev/null; then
     return 0
   fi
-  printf 'floe: installing helm in %s (FLOE_NO_INSTALL=1 forbids it) …\n' "$WORK_DIR/helm" >&2
+  printf 'floe: installing %s in %s (FLOE_NO_INSTALL=1 forbids it) …\n' "$package" "$home" >&2
   mkdir -p -- "$WORK_DIR"
-  timeout --foreground 300 micromamba create -y -q -p "$WORK_DIR/helm" -c conda-forge \
-    kubernetes-helm >"$WORK_DIR/install.log" 2>&1 </dev/null 9>&- ||
-    printf 'floe: helm was not installed; see %s\n' "$WORK_DIR/install.log" >&2
+  timeout --foreground 300 micromamba create -y -q -p "$home" -c conda-forge \
+    "$package" >"$WORK_DIR/install.log" 2>&1 </dev/null 9>&- ||
+    printf 'floe: %s was not installed; see %s\n' "$package" "$WORK_DIR/install.log" >&2
+}
+
+ensure_helm() {
+  ensure_conda_program helm helm kubernetes-helm
+}
+
+# The S3 server of the tests.
+ensure_seaweedfs() {
+  ensure_conda_program weed seaweedfs seaweedfs
 }
 
 # Unpacks the distribution's packages of prometheus and promtool into target/prometheus, if apt is

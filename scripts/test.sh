@@ -100,6 +100,7 @@ command_test() {
   if [[ " $* " == *' -Pfull '* ]]; then
     ensure_mkfs
     ensure_helm
+    ensure_seaweedfs
     ensure_prometheus
     ensure_chromium
     ensure_kafka_clients

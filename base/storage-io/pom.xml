@@ -11,7 +11,7 @@
   </parent>
   <artifactId>floe-storage-io</artifactId>
   <name>floe-storage-io</name>
-  <description>Asynchronous file I/O on io_uring or file channels.</description>
+  <description>Asynchronous file I/O on io_uring or file channels, and the interface of object stores.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>
   </properties>

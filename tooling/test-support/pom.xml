@@ -23,6 +23,8 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>compile</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>compile</scope></dependency>
+    <!-- For the contracts that tests extend. -->
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
     <!-- Only for SecuredLog. -->
     <dependency><groupId>io.floe</groupId><artifactId>floe-security</artifactId><optional>true</optional></dependency>
   </dependencies>

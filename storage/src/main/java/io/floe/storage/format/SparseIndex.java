@@ -75,6 +75,12 @@ public final class SparseIndex {
     return get(Math.max(0, lastAtMost(0, offset)));
   }
 
+  /// The number of the last entry at or before an offset, or -1. Only for an index that is not
+  /// thinned.
+  public synchronized int numberByOffset(long offset) {
+    return lastAtMost(0, offset);
+  }
+
   /// The offset of the first entry behind that one, [Long#MAX_VALUE] when there is none.
   public synchronized long nextOffset(long offset) {
     int next = Math.max(0, lastAtMost(0, offset)) + 1;

@@ -1,0 +1,38 @@
+package io.floe.storage.objects;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/// Immutable objects under keys such as `cluster/topic/0/17-3-9f`; see [ObjectKeys].
+///
+/// An object appears whole or not at all. Reads and listings see every put and deletion that has
+/// returned. A put or deletion that failed may still take effect.
+///
+/// Thread-safety: any thread that may block.
+public interface ObjectStore extends AutoCloseable {
+
+  /// Stores an object durably. Nothing is stored if its bytes differ from their size or checksum.
+  void put(String key, ObjectBody body) throws ObjectStoreException;
+
+  /// Fills the targets in turn, with one request, from `position` in the object. Their positions
+  /// and limits do not change.
+  void get(String key, long position, List<ByteBuffer> targets) throws ObjectStoreException;
+
+  /// Shows the objects whose keys begin with `prefix`. Keys that differ only after their last `/`
+  /// come in ascending order.
+  ///
+  /// @param prefix empty, or a key and a `/`
+  void list(String prefix, Visitor visitor) throws ObjectStoreException;
+
+  /// Succeeds also if there is no such object.
+  void delete(String key) throws ObjectStoreException;
+
+  @Override
+  void close();
+
+  /// Sees a listing, and may call the store.
+  @FunctionalInterface
+  interface Visitor {
+    void object(String key, long sizeBytes) throws ObjectStoreException;
+  }
+}

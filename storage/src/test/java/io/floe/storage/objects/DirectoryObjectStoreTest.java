@@ -1,0 +1,47 @@
+package io.floe.storage.objects;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.storage.objects.ObjectStoreException.Kind;
+import io.floe.testsupport.objects.ObjectStoreContract;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DirectoryObjectStoreTest extends ObjectStoreContract {
+  @TempDir Path directory;
+
+  @Override
+  protected ObjectStore store() {
+    return new DirectoryObjectStore(directory);
+  }
+
+  @Test
+  void takesNoMissingDirectoryForAnEmptyStore() {
+    ObjectStore store = new DirectoryObjectStore(directory.resolve("absent"));
+    String message = "absent is not a directory";
+
+    assertFails(Kind.MISCONFIGURED, message, () -> store.put("a/b", ObjectBody.of(BYTES)));
+    assertFails(Kind.MISCONFIGURED, message, () -> get(store, "a/b", 0, 1));
+    assertFails(Kind.MISCONFIGURED, message, () -> keys(store, "a/"));
+    assertFails(Kind.MISCONFIGURED, message, () -> store.delete("a/b"));
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void leavesNoEmptyDirectoryAndNoAbandonedUpload() throws Exception {
+    Path uploads = Files.createDirectory(directory.resolve(DirectoryObjectStore.UPLOADS));
+    Path running = Files.write(uploads.resolve("running"), BYTES);
+    Path abandoned = Files.write(uploads.resolve("abandoned"), BYTES);
+    Files.setLastModifiedTime(abandoned, FileTime.fromMillis(0));
+
+    store().put("a/b/c", ObjectBody.of(BYTES));
+    store().delete("a/b/c");
+
+    assertThat(directory.resolve("a")).doesNotExist();
+    assertThat(uploads.toFile().listFiles()).containsExactly(running.toFile());
+    assertThat(keys(store(), "")).isEmpty();
+  }
+}
