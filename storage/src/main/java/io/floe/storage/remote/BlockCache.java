@@ -31,11 +31,11 @@ final class BlockCache {
   /// Blocks from this size to [SegmentObject#BLOCK_BYTES] get a reused direct buffer.
   private static final int POOLED_BYTES_MIN = SegmentObject.BLOCK_BYTES / 4;
 
-  record Key(ObjectKey object, int block) {}
+  record Address(ObjectKey object, int block) {}
 
   /// A block or a footer. What its load sets is visible once [#loaded] has completed.
   static final class Entry {
-    final Key key;
+    final Address key;
     final CompletableFuture<Entry> loaded = new CompletableFuture<>();
     @Nullable ObjectFooter footer;
 
@@ -51,7 +51,7 @@ final class BlockCache {
     private boolean hasFailed;
     private int streak;
 
-    private Entry(Key key, int sizeBytes) {
+    private Entry(Address key, int sizeBytes) {
       this.key = key;
       this.sizeBytes = sizeBytes;
       isPooled =
@@ -84,7 +84,7 @@ final class BlockCache {
   private record Waiting(Entry entry, Consumer<Entry> load) {}
 
   private final long budgetBytes;
-  private final Map<Key, Entry> entries = new HashMap<>();
+  private final Map<Address, Entry> entries = new HashMap<>();
   private final SequencedSet<Entry> evictable = new LinkedHashSet<>();
   private final Queue<Waiting> waiting = new ArrayDeque<>();
   private final Queue<ByteBuffer> free = new ArrayDeque<>();
@@ -101,7 +101,7 @@ final class BlockCache {
   /// Returns the entry, pinned. A new one is given to `load` once it has memory.
   ///
   /// @param load must not block, and must lead to [#endLoad]
-  Entry pin(Key key, int sizeBytes, Consumer<Entry> load) {
+  Entry pin(Address key, int sizeBytes, Consumer<Entry> load) {
     Entry entry;
     synchronized (this) {
       entry = entries.get(key);
@@ -120,7 +120,7 @@ final class BlockCache {
 
   /// Adds an entry that no reader needs yet. Null if it exists or has no room; otherwise the caller
   /// must load it.
-  synchronized @Nullable Entry tryAdd(Key key, int sizeBytes) {
+  synchronized @Nullable Entry tryAdd(Address key, int sizeBytes) {
     if (!waiting.isEmpty() || entries.containsKey(key)) {
       return null;
     }
@@ -132,7 +132,7 @@ final class BlockCache {
     return entry;
   }
 
-  synchronized boolean contains(Key key) {
+  synchronized boolean contains(Address key) {
     return entries.containsKey(key);
   }
 
@@ -214,7 +214,7 @@ final class BlockCache {
   }
 
   /// Notes that a reader will come to this entry next, if it is here.
-  synchronized void expectReader(Key key, int streak) {
+  synchronized void expectReader(Address key, int streak) {
     Entry entry = entries.get(key);
     if (entry != null) {
       setStreak(entry, Math.max(entry.streak, streak));

@@ -4,8 +4,8 @@ import io.floe.model.ObjectKey;
 import io.floe.storage.StoreException;
 import io.floe.storage.objects.ObjectStore;
 import io.floe.storage.objects.ObjectStoreException;
+import io.floe.storage.remote.BlockCache.Address;
 import io.floe.storage.remote.BlockCache.Entry;
-import io.floe.storage.remote.BlockCache.Key;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -32,7 +32,7 @@ final class ObjectLoader {
   CompletableFuture<ObjectFooter> footer(SegmentObject object) {
     Entry entry =
         cache.pin(
-            new Key(object.key(), BlockCache.FOOTER),
+            new Address(object.key(), BlockCache.FOOTER),
             object.footerBytes(),
             fresh -> loadFooter(object, fresh));
     return use(entry, loaded -> Objects.requireNonNull(loaded.footer));
@@ -41,7 +41,7 @@ final class ObjectLoader {
   /// The block's entry, pinned.
   Entry pin(ObjectFooter footer, int number) {
     return cache.pin(
-        new Key(footer.object.key(), number),
+        new Address(footer.object.key(), number),
         footer.block(number).sizeBytes(),
         fresh -> loadBlocks(footer, List.of(fresh)));
   }

@@ -1,7 +1,7 @@
 package io.floe.storage.remote;
 
+import io.floe.storage.remote.BlockCache.Address;
 import io.floe.storage.remote.BlockCache.Entry;
-import io.floe.storage.remote.BlockCache.Key;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ final class Prefetcher {
     int left = footer.blocks() - from;
     fill(footer, from, window, window / 2);
     if (left > 0) {
-      cache.expectReader(new Key(footer.object.key(), from), streak);
+      cache.expectReader(new Address(footer.object.key(), from), streak);
     }
     if (next != null && left < window) {
       prefetchNext(next, left, window, streak);
@@ -44,7 +44,7 @@ final class Prefetcher {
 
   /// @param left the blocks that the reader has before this object
   private void prefetchNext(SegmentObject object, int left, int window, int streak) {
-    Key key = new Key(object.key(), BlockCache.FOOTER);
+    Address key = new Address(object.key(), BlockCache.FOOTER);
     Entry fresh = cache.tryAdd(key, object.footerBytes());
     if (fresh != null) {
       loader.loadFooter(object, fresh);
@@ -58,7 +58,7 @@ final class Prefetcher {
                   footer -> {
                     fill(footer, 0, window - left, window / 2 - left);
                     if (left == 0) {
-                      cache.expectReader(new Key(object.key(), 0), streak);
+                      cache.expectReader(new Address(object.key(), 0), streak);
                     }
                   });
     }
@@ -68,7 +68,7 @@ final class Prefetcher {
   private void fill(ObjectFooter footer, int from, int count, int enough) {
     int end = Math.min(footer.blocks(), from + count);
     int number = from;
-    while (number < end && cache.contains(new Key(footer.object.key(), number))) {
+    while (number < end && cache.contains(new Address(footer.object.key(), number))) {
       number++;
     }
     if (number - from > enough) {
@@ -77,7 +77,7 @@ final class Prefetcher {
     List<Entry> run = new ArrayList<>();
     for (; number < end; number++) {
       Entry entry =
-          cache.tryAdd(new Key(footer.object.key(), number), footer.block(number).sizeBytes());
+          cache.tryAdd(new Address(footer.object.key(), number), footer.block(number).sizeBytes());
       if (entry == null) {
         break;
       }

@@ -16,6 +16,8 @@ import java.util.List;
 public final class SegmentUpload {
   private SegmentUpload() {}
 
+  /// Returns what the metadata needs to know of the new object.
+  ///
   /// @throws StoreException if the segment cannot be read, or is not what was sealed. Nothing was
   ///   put
   /// @throws ObjectStoreException if the object may be missing or wrong

@@ -106,7 +106,7 @@ public final class FaultProxy implements AutoCloseable {
   private void forward(String head, InputStream in, OutputStream out) throws IOException {
     try (Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort)) {
       server.setSoTimeout(TIMEOUT_MILLIS);
-      // HTTP/1.0 ends a response with the connection, and has no chunks.
+      // HTTP/1.0 has no chunks.
       write(server.getOutputStream(), closing(head.replaceFirst("HTTP/1.1", "HTTP/1.0")));
       copy(in, server.getOutputStream(), length(head));
       InputStream response = new BufferedInputStream(server.getInputStream());
@@ -115,7 +115,9 @@ public final class FaultProxy implements AutoCloseable {
         write(out, closing(responseHead));
         copy(response, out, length(responseHead) / 2);
       } else if (head.contains("list-type=2")) {
-        write(out, closing(responseHead, page(new String(response.readAllBytes(), ISO_8859_1))));
+        // SeaweedFS may keep the connection open after its response.
+        byte[] listing = response.readNBytes(Math.toIntExact(length(responseHead)));
+        write(out, closing(responseHead, page(new String(listing, ISO_8859_1))));
       } else {
         write(out, closing(responseHead));
         response.transferTo(out);
