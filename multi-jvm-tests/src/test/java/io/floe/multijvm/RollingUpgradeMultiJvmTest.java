@@ -188,9 +188,7 @@ final class RollingUpgradeMultiJvmTest {
   private static void replace(TestCluster cluster, Workload.Running load, int node, Path launcher)
       throws IOException, InterruptedException {
     awaitHealthy(cluster, node);
-    // On a busy machine an earlier release cuts its stop short and exits with 1, losing nothing.
-    boolean stopsEarlierRelease = launcher.equals(Launcher.find());
-    assertThat(cluster.stop(node, READY_LIMIT)).isBetween(0, stopsEarlierRelease ? 1 : 0);
+    assertThat(cluster.stop(node, READY_LIMIT)).isZero();
     cluster.install(node, launcher);
     cluster.launch(node).awaitReady(READY_LIMIT);
     load.awaitAcknowledged(PROGRESS, READY_LIMIT);

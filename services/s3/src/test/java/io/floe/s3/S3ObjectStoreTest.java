@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.floe.actors.node.FreePorts;
 import io.floe.storage.objects.ObjectBody;
 import io.floe.storage.objects.ObjectStore;
 import io.floe.storage.objects.ObjectStoreException.Kind;
@@ -43,7 +44,7 @@ class S3ObjectStoreTest extends ObjectStoreContract {
       System.out.println("SKIPPED S3: install SeaweedFS, or micromamba to have it installed");
     }
     assumeTrue(program.isPresent(), "SeaweedFS is not installed");
-    server = SeaweedServer.start(program.get(), directory);
+    server = SeaweedServer.start(program.get(), directory, FreePorts::next);
     writeCredentials(SeaweedServer.ACCESS_KEY, SeaweedServer.SECRET_KEY);
     URI endpoint = URI.create("http://127.0.0.1:" + server.port());
     try (S3Client client = S3Clients.create(settings("s3://floe", endpoint))) {

@@ -31,6 +31,17 @@ class DirectoryObjectStoreTest extends ObjectStoreContract {
   }
 
   @Test
+  void keepsALinkedDirectoryWhenItDeletesAnObjectInIt(@TempDir Path volume) throws Exception {
+    Files.createSymbolicLink(directory.resolve("a"), volume);
+    store().put("a/1", ObjectBody.of(BYTES));
+    store().put("a/2", ObjectBody.of(BYTES));
+
+    store().delete("a/1");
+
+    assertThat(keys(store(), "")).containsExactly("a/2");
+  }
+
+  @Test
   void leavesNoEmptyDirectoryAndNoAbandonedUpload() throws Exception {
     Path uploads = Files.createDirectory(directory.resolve(DirectoryObjectStore.UPLOADS));
     Path running = Files.write(uploads.resolve("running"), BYTES);

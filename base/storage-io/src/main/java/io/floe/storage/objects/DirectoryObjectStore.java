@@ -18,6 +18,7 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -207,7 +208,11 @@ public final class DirectoryObjectStore implements ObjectStore {
     Path path = root.resolve(ObjectKeys.requireKey(key));
     requireRoot();
     try {
-      for (Path each = path; !each.equals(root); each = parent(each)) {
+      Files.deleteIfExists(path);
+      // Deleting a link to a directory would succeed, and hide all objects below it.
+      for (Path each = parent(path);
+          !each.equals(root) && Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS);
+          each = parent(each)) {
         Files.deleteIfExists(each);
       }
     } catch (DirectoryNotEmptyException _) {

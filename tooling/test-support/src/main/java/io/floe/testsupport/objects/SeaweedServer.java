@@ -4,13 +4,14 @@ import io.floe.testsupport.Waits;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// A real S3 server on loopback: SeaweedFS, with one user and no bucket.
@@ -42,7 +43,10 @@ public final class SeaweedServer implements AutoCloseable {
   }
 
   /// Returns when the S3 port takes connections. The log is `weed.log` in the directory.
-  public static SeaweedServer start(Path program, Path directory) throws IOException {
+  ///
+  /// @param freePort `FreePorts::next`, which this module cannot depend on
+  public static SeaweedServer start(Path program, Path directory, IntSupplier freePort)
+      throws IOException {
     Path users =
         Files.writeString(
             directory.resolve("users.json"),
@@ -68,7 +72,7 @@ public final class SeaweedServer implements AutoCloseable {
                 "-s3.config=" + users,
                 "-filer.localSocket=filer.sock",
                 "-s3.localSocket=s3.sock"));
-    List<Integer> ports = freePorts(2 * SERVICES.size());
+    List<Integer> ports = IntStream.generate(freePort).limit(2L * SERVICES.size()).boxed().toList();
     for (int i = 0; i < SERVICES.size(); i++) {
       command.add("-" + SERVICES.get(i) + ".port=" + ports.get(2 * i));
       command.add("-" + SERVICES.get(i) + ".port.grpc=" + ports.get(2 * i + 1));
@@ -96,17 +100,6 @@ public final class SeaweedServer implements AutoCloseable {
       throw new IOException("SeaweedFS did not start:\n" + Files.readString(log));
     }
     return server;
-  }
-
-  private static List<Integer> freePorts(int count) throws IOException {
-    if (count == 0) {
-      return new ArrayList<>();
-    }
-    try (ServerSocket held = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      List<Integer> ports = freePorts(count - 1);
-      ports.add(held.getLocalPort());
-      return ports;
-    }
   }
 
   private boolean isListening() {
