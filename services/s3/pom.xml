@@ -14,8 +14,6 @@
   <description>The object store on S3 and compatible servers.</description>
   <properties>
     <floe.test.jit>1</floe.test.jit>
-    <!-- No shipped module uses it yet. -->
-    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-storage-io</artifactId></dependency>

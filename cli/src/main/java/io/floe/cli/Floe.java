@@ -28,6 +28,7 @@ import io.floe.cli.security.SecurityCommand;
 import io.floe.cli.security.UserCommand;
 import io.floe.cli.segment.SegmentCommand;
 import io.floe.cli.start.StartCommand;
+import io.floe.cli.tiering.TieringCommand;
 import io.floe.cli.topic.TopicCommand;
 import io.floe.cli.transaction.TransactionCommand;
 import java.io.PrintWriter;
@@ -63,6 +64,7 @@ import picocli.CommandLine.Spec;
       DoctorCommand.class,
       DebugCommand.class,
       SegmentCommand.class,
+      TieringCommand.class,
       GroupCommand.class,
       TransactionCommand.class,
       SecurityCommand.class,

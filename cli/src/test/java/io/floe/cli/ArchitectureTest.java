@@ -37,6 +37,7 @@ final class ArchitectureTest {
           entry("transport", Set.of()),
           entry("storage-io", Set.of()),
           entry("storage", Set.of("storage-io")),
+          entry("s3", Set.of("storage-io")),
           entry("journal", Set.of("storage", "storage-io")),
           entry("embedded", Set.of("storage", "storage-io")),
           entry(

@@ -6,6 +6,7 @@ import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.AdminResult.Reason;
 import io.floe.api.admin.ConfigUpdate;
+import io.floe.api.admin.TieringAdmin;
 import io.floe.api.admin.TopicChange;
 import io.floe.api.admin.TopicSpec;
 import io.floe.consensus.metadata.core.CommandResult;
@@ -43,10 +44,15 @@ final class MetadataChanges {
   private static final String INTERNAL_TOPIC =
       "the topic is internal: groups or transactions depend on it as it is";
 
+  private static final String NO_STORE =
+      "remote.storage.enable=true needs tiered storage, but " + TieringAdmin.NOT_CONFIGURED;
+
   private final NodeView node;
   private final MetadataQuorum quorum;
+  private final boolean hasObjectStore;
 
-  MetadataChanges(NodeView node, MetadataQuorum quorum) {
+  MetadataChanges(NodeView node, MetadataQuorum quorum, boolean hasObjectStore) {
+    this.hasObjectStore = hasObjectStore;
     this.node = node;
     this.quorum = quorum;
   }
@@ -61,6 +67,10 @@ final class MetadataChanges {
       if (tooEarly != null) {
         return refused(Reason.INVALID_REQUEST, tooEarly);
       }
+    }
+    if (topic.configs().entrySet().stream()
+        .anyMatch(each -> lacksStore(each.getKey(), each.getValue()))) {
+      return refused(Reason.INVALID_CONFIG, NO_STORE);
     }
     var create =
         new MetadataCommand.CreateTopic(
@@ -116,6 +126,9 @@ final class MetadataChanges {
           "the topic is internal: only its replication factor, its throttled replicas and "
               + minInsync
               + " can change");
+    }
+    if (change.configs().stream().anyMatch(update -> lacksStore(update.name(), update.value()))) {
+      return refused(Reason.INVALID_CONFIG, NO_STORE);
     }
     var alter =
         new MetadataCommand.AlterTopicConfigs(
@@ -186,6 +199,13 @@ final class MetadataChanges {
     return run(new MetadataCommand.SetDraining(target, isDraining), validateOnly);
   }
 
+  private boolean lacksStore(String name, @Nullable String value) {
+    return !hasObjectStore
+        && name.equals(TopicConfigs.REMOTE_STORAGE_ENABLE.name())
+        && value != null
+        && Boolean.parseBoolean(value.strip());
+  }
+
   private static List<MetadataCommand.ConfigChange> changes(List<ConfigUpdate> updates) {
     return updates.stream()
         .map(update -> new MetadataCommand.ConfigChange(update.name(), update.value()))
@@ -211,6 +231,13 @@ final class MetadataChanges {
   /// machine cannot: its refusals are those of the release that defined the level.
   private Refusal explained(MetadataCommand command, Refusal refusal) {
     MetadataState state = node.metadata().get();
+    String tiering = TopicConfigs.REMOTE_STORAGE_ENABLE.name();
+    if (refusal.message().contains(tiering + "=")
+        && !state.featureLevel().isAtLeast(FeatureLevel.TIERING)) {
+      return new Refusal(
+          refusal.reason(),
+          String.valueOf(state.featureLevel().problem(FeatureLevel.TIERING, tiering)));
+    }
     String tooEarly =
         state.featureLevel().problem(FeatureLevel.TOPIC_SETTINGS, refusal.message() + "; that");
     boolean isOfSettings =

@@ -18,6 +18,7 @@ import io.floe.api.admin.Reassignment;
 import io.floe.api.admin.SecurityAdmin;
 import io.floe.api.admin.StoreUsage;
 import io.floe.api.admin.StoredReplica;
+import io.floe.api.admin.TieringAdmin;
 import io.floe.api.admin.TopicChange;
 import io.floe.api.admin.TopicSegments;
 import io.floe.api.admin.TopicSpec;
@@ -70,10 +71,11 @@ public final class NodeAdmin implements Admin {
   private final Moves moves;
   private final @Nullable PeerRpc peers;
   private final MetadataRefusals limits;
+  private final TieringAdmin tiering;
 
   /// For a node without peers to ask.
   public NodeAdmin(NodeView node, MetadataQuorum quorum, ReplicationOperations replication) {
-    this(node, quorum, replication, null, LimitRefusals.LOG_ONLY);
+    this(node, quorum, replication, null, LimitRefusals.LOG_ONLY, TieringAdmin.NONE);
   }
 
   private NodeAdmin(
@@ -81,13 +83,15 @@ public final class NodeAdmin implements Admin {
       MetadataQuorum quorum,
       ReplicationOperations replication,
       @Nullable PeerRpc peers,
-      LimitRefusals refusals) {
+      LimitRefusals refusals,
+      TieringAdmin tiering) {
+    this.tiering = tiering;
     this.peers = peers;
     limits = new MetadataRefusals(refusals);
     this.node = node;
     this.quorum = quorum;
     this.replication = replication;
-    changes = new MetadataChanges(node, quorum);
+    changes = new MetadataChanges(node, quorum, tiering.isConfigured());
     upgrades = new Upgrades(node, quorum);
     quorumChanges = new QuorumChanges(node, quorum);
     moves = new Moves(node, replication);
@@ -107,7 +111,8 @@ public final class NodeAdmin implements Admin {
       ReplicationOperations replication,
       PeerRpc peers,
       Findings findings,
-      LimitRefusals refusals) {
+      LimitRefusals refusals,
+      TieringAdmin tiering) {
     this(
         new NodeView(
             metadata,
@@ -120,7 +125,8 @@ public final class NodeAdmin implements Admin {
         new ActorQuorum(metadataLog, scheduler),
         replication,
         peers,
-        refusals);
+        refusals,
+        tiering);
     NodeFindings.serve(peers, findings);
   }
 
@@ -128,6 +134,11 @@ public final class NodeAdmin implements Admin {
   /// that no operation leads to; front ends cannot see it.
   public CompletionStage<CommandResult> submit(MetadataCommand command) {
     return changes.submit(command);
+  }
+
+  @Override
+  public TieringAdmin tiering() {
+    return tiering;
   }
 
   @Override

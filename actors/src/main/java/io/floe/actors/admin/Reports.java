@@ -151,6 +151,9 @@ final class Reports {
       PartitionRecord partition, int replicationFactor, Set<NodeId> adding, Set<NodeId> removing) {
     List<NodeId> preferred = partition.assignment().preferred();
     for (SegmentRecord segment : partition.chain()) {
+      if (segment.isEvicted()) {
+        continue;
+      }
       List<NodeId> holders = segment.holders().stream().map(ReplicaId::node).toList();
       preferred.stream().filter(node -> !holders.contains(node)).forEach(adding::add);
       // A shorter assignment leaves room for other nodes.

@@ -4,6 +4,7 @@ import io.floe.actors.compaction.message.CompactionCalls;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.partition.Retention;
 import io.floe.actors.partition.SealedSegments;
+import io.floe.actors.tiering.NodeTiering;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.WriterId;
@@ -29,6 +30,7 @@ public record CompactionParts(
     ActorRef<MetadataProtocol> metadataLog,
     CompactionCalls calls,
     Retention.Rolls rolls,
+    NodeTiering tiering,
     Executor mayBlock) {
 
   /// Free disk space beyond the reserve; negative if there is less, or if it is unknown. Files that

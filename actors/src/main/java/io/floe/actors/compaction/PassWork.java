@@ -4,6 +4,7 @@ import io.floe.consensus.compaction.PassEvent;
 import io.floe.consensus.compaction.PassInput;
 import io.floe.consensus.compaction.RewriteEvent;
 import io.floe.consensus.compaction.ScannedSegment;
+import io.floe.consensus.tiering.TieringException;
 import io.floe.model.LogSlice;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -46,7 +47,12 @@ final class PassWork {
   /// Of the step that runs, for the engine's scratch files.
   private @Nullable WorkPace pace;
 
-  private record Written(Rewriter rewriter, long baseOffset, long endOffset) {}
+  private record Written(
+      Rewriter rewriter,
+      SegmentSpec spec,
+      long endOffset,
+      long digest,
+      @SuppressWarnings("ArrayRecordComponent") byte[] producerState) {}
 
   PassWork(CompactionParts parts, PartitionId partition) {
     this.parts = parts;
@@ -132,12 +138,9 @@ final class PassWork {
     SegmentRecord oldest = scanned.get(first).segment();
     byte[] producerState =
         pace.await(parts.segments().producerStateAtEnd(partition, rewrite.last()));
-    SegmentCopy copy =
-        parts
-            .store()
-            .beginCopy(
-                SegmentSpec.rewritten(
-                    rewrite.output(), partition, oldest.baseOffset(), oldest.epoch()));
+    SegmentSpec spec =
+        SegmentSpec.rewritten(rewrite.output(), partition, oldest.baseOffset(), oldest.epoch());
+    SegmentCopy copy = parts.store().beginCopy(spec);
     try {
       Rewriter rewriter =
           Objects.requireNonNull(cleaner)
@@ -155,7 +158,7 @@ final class PassWork {
       }
       Rewriter.Output output = rewriter.finish();
       pace.await(copy.finish(output.endOffset(), output.digest(), producerState));
-      written = new Written(rewriter, oldest.baseOffset(), output.endOffset());
+      written = new Written(rewriter, spec, output.endOffset(), output.digest(), producerState);
       return new RewriteEvent.Written(rewrite.output(), output.digest(), output.sizeBytes());
     } catch (InputReader.Unreadable | CleaningException e) {
       return new RewriteEvent.WorkFailed(rewrite.output(), String.valueOf(e.getMessage()));
@@ -176,7 +179,7 @@ final class PassWork {
     Written done = Objects.requireNonNull(written);
     try {
       Verifier verifier = done.rewriter().verifier();
-      long offset = done.baseOffset();
+      long offset = done.spec().baseOffset();
       while (offset < done.endOffset()) {
         try (LogSlice slice =
             parts.store().reads().read(output, offset, done.endOffset(), READ_BYTES)) {
@@ -189,7 +192,17 @@ final class PassWork {
         }
       }
       verifier.finish();
-      return new RewriteEvent.Verified(output);
+      TopicRecord topic = parts.metadata().get().topic(partition.topic());
+      return new RewriteEvent.Verified(
+          output,
+          topic != null && topic.isTiered()
+              ? parts
+                  .tiering()
+                  .uploadOutput(done.spec(), done.endOffset(), done.digest(), done.producerState())
+              : null);
+    } catch (TieringException e) {
+      return new RewriteEvent.WorkFailed(
+          output, "the new segment cannot be uploaded: " + e.getMessage());
     } catch (CleaningException | StoreException | IOException e) {
       return new RewriteEvent.WorkFailed(
           output, "the new segment " + output + " failed its verification: " + e.getMessage());

@@ -1,5 +1,7 @@
 package io.floe.actors.node;
 
+import io.floe.actors.tiering.StoreBucket;
+import io.floe.actors.tiering.TieringSettings;
 import io.floe.api.admin.MetadataBackup;
 import io.floe.consensus.raft.core.Membership;
 import io.floe.consensus.recovery.Inventory;
@@ -9,6 +11,9 @@ import io.floe.consensus.recovery.RecoveryInput;
 import io.floe.consensus.recovery.RecoveryPlan;
 import io.floe.consensus.recovery.RecoveryPlanner;
 import io.floe.consensus.recovery.RecoveryRefused;
+import io.floe.consensus.tiering.Catalog;
+import io.floe.consensus.tiering.RestorePoint;
+import io.floe.consensus.tiering.TieringException;
 import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.bytes.FileEnvelope;
@@ -16,6 +21,7 @@ import io.floe.model.bytes.MalformedBytes;
 import io.floe.model.metadata.RecoveryReport;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.storage.StoreException;
+import io.floe.storage.objects.ObjectStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,6 +53,7 @@ public final class ClusterRecovery implements AutoCloseable {
   /// @param plan a saved plan, instead of inventories and a backup
   /// @param isVerified whether to read and check every sealed replica
   /// @param isDryRun whether the plan will only be shown, so that no new directory is created
+  /// @param tiering the cluster's object store, whose newest restore point counts as a backup
   public record Request(
       List<Path> dataDirs,
       @Nullable Integer nodeId,
@@ -55,7 +62,21 @@ public final class ClusterRecovery implements AutoCloseable {
       @Nullable Path plan,
       String reason,
       boolean isVerified,
-      boolean isDryRun) {}
+      boolean isDryRun,
+      @Nullable TieringSettings tiering) {
+    /// Without an object store.
+    public Request(
+        List<Path> dataDirs,
+        @Nullable Integer nodeId,
+        List<Path> inventories,
+        @Nullable Path backup,
+        @Nullable Path plan,
+        String reason,
+        boolean isVerified,
+        boolean isDryRun) {
+      this(dataDirs, nodeId, inventories, backup, plan, reason, isVerified, isDryRun, null);
+    }
+  }
 
   /// How far the plan has been applied to the directories of a request.
   public enum Stage {
@@ -126,6 +147,9 @@ public final class ClusterRecovery implements AutoCloseable {
         for (StoppedNode node : nodes) {
           survivors.add(node.inventory(request.isVerified(), progress));
         }
+        if (request.tiering() != null) {
+          backup = newerOf(backup, request.tiering(), survivors);
+        }
         long nonce = new SecureRandom().nextLong();
         plan = newPlan(nodes, new RecoveryInput(survivors, backup, request.reason(), nonce));
       } else {
@@ -139,6 +163,32 @@ public final class ClusterRecovery implements AutoCloseable {
       if (prepared == null) {
         nodes.forEach(StoppedNode::close);
       }
+    }
+  }
+
+  /// The newest restore point lists objects that the survivors' metadata may not know.
+  private static @Nullable MetadataCopy newerOf(
+      @Nullable MetadataCopy backup, TieringSettings tiering, List<Inventory> survivors)
+      throws RecoveryException {
+    String clusterId =
+        survivors.stream()
+            .map(Inventory::clusterId)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(backup == null ? null : backup.state().clusterId());
+    if (clusterId == null) {
+      throw new RecoveryException(
+          "no directory belongs to a cluster: run 'floe cluster restore' instead");
+    }
+    try (ObjectStore store = tiering.openStore()) {
+      Catalog catalog = new Catalog(new StoreBucket(store));
+      catalog.requireMarker(clusterId);
+      RestorePoint point = catalog.newest(clusterId);
+      return point == null || (backup != null && backup.index() >= point.index())
+          ? backup
+          : point.copy();
+    } catch (TieringException e) {
+      throw new RecoveryException("the newest restore point cannot be read: " + e.getMessage(), e);
     }
   }
 

@@ -7,6 +7,7 @@ import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.MetadataSettings;
 import io.floe.actors.partition.PartitionDirectory;
 import io.floe.actors.replication.DataPlane;
+import io.floe.actors.tiering.TieringSettings;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.RaftSettings;
 import io.floe.consensus.replication.core.WriterSettings;
@@ -216,7 +217,9 @@ public final class FloeNode implements AutoCloseable {
     SecuritySettings security;
     ClusterTls tls;
     SortedMap<String, String> topicDefaults;
+    TieringSettings tiering;
     try {
+      tiering = TieringSettings.of(floe.atKey("floe"));
       topicDefaults = ConfiguredTopicDefaults.read(floe);
       security = SecuritySettings.of(floe.atKey("floe"));
       dataPlane = DataPlaneSettings.of(floe.getConfig("replication"));
@@ -252,6 +255,7 @@ public final class FloeNode implements AutoCloseable {
             floe.getBytes("partition.pending-bytes-max"),
             writerSettings(floe.getConfig("partition")),
             floe.getDuration("store.stall-max"),
+            tiering,
             directory,
             ready,
             failed);

@@ -27,6 +27,7 @@ public final class MemoryBudgets {
       List.of(TAIL_CACHE, "floe.store.inflight-bytes-max", "floe.store.write-back-bytes");
   private static final List<String> OF_KAFKA =
       List.of("floe.gateway.request-memory", "floe.gateway.response-memory");
+  private static final String TIERING_URL = "floe.tiering.url";
   private static final String NATIVE_REQUESTS = "floe.native.request-memory";
 
   /// A quarter of the limit, within these bounds, is left for buffers without a budget: those of
@@ -65,6 +66,9 @@ public final class MemoryBudgets {
   /// Errors: `IllegalArgumentException` that names the setting and the JVM flag.
   public Config fitDirect(Config config, boolean hasKafkaListener) {
     List<String> keys = new ArrayList<>(OF_STORE);
+    if (config.hasPath(TIERING_URL) && !config.getString(TIERING_URL).isBlank()) {
+      keys.add("floe.tiering.cache-bytes");
+    }
     if (hasKafkaListener) {
       OF_KAFKA.stream().filter(config::hasPath).forEach(keys::add);
     }

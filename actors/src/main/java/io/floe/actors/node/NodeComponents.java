@@ -22,6 +22,7 @@ import io.floe.actors.metrics.TransportMetrics;
 import io.floe.actors.partition.Footers;
 import io.floe.actors.partition.MetadataFreshness;
 import io.floe.actors.partition.MetadataProbe;
+import io.floe.actors.partition.ObjectSegments;
 import io.floe.actors.partition.PartitionShared;
 import io.floe.actors.partition.PartitionTransactions;
 import io.floe.actors.partition.Partitions;
@@ -33,6 +34,8 @@ import io.floe.actors.partition.TransactionHealth;
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.ReadableEnds;
 import io.floe.actors.replication.Replication;
+import io.floe.actors.tiering.NodeTiering;
+import io.floe.actors.tiering.RemoteTier;
 import io.floe.actors.transaction.NodeTransactions;
 import io.floe.actors.transaction.TransactionSettings;
 import io.floe.api.Caller;
@@ -100,6 +103,7 @@ final class NodeComponents {
   private final Footers footers;
   private final Partitions partitions;
   private final Replication replication;
+  private final NodeTiering tiering;
   private final NodeLog log;
   private final CompactionMonitor compaction = new CompactionMonitor();
   private final LimitRefusals refusals = new LimitRefusals();
@@ -130,8 +134,10 @@ final class NodeComponents {
     Executor mayBlock = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
     ReplicaId replica = new ReplicaId(writer.node(), parts.store().incarnation());
     plane = Objects.requireNonNull(parts.plane().get());
+    RemoteTier tier = parts.tiering() == null ? null : new RemoteTier(parts.tiering());
     footers =
         new Footers(
+            tier == null ? ObjectSegments.NONE : tier.segments(),
             parts.store(),
             replica,
             (NodeId from, SegmentId segment, Consumer<byte @Nullable []> onTable) ->
@@ -189,6 +195,18 @@ final class NodeComponents {
             livenessView,
             this::spawnWatched);
     plan.toComplete().forEach(incomplete -> replication.repairWanted(incomplete.segment()));
+    Retention.Rolls rolls =
+        (partition, segment, reason) -> writers.roll(partition, segment, reason, null);
+    tiering =
+        new NodeTiering(
+            new NodeTiering.Parts(
+                shared,
+                parts.directory(),
+                () -> log().log().metadata(),
+                context.getSystem().scheduler(),
+                rolls,
+                replication::isDiskShort),
+            tier);
     AtomicReference<ClusterStatus> status = new AtomicReference<>(ClusterStatus.UNKNOWN);
     Cluster cluster = Cluster.get(context.getSystem());
     log =
@@ -206,6 +224,7 @@ final class NodeComponents {
             new Metrics(parts.metricsRefreshInterval()),
             refusals,
             replication.operations(context.getSystem().scheduler()),
+            tiering.admin(),
             id -> NativeRole.of(cluster, id),
             SecuritySettings.of(context.getSystem().settings().config()).cluster(),
             node ->
@@ -220,7 +239,7 @@ final class NodeComponents {
             log::metadata,
             parts.retentionInterval(),
             System::currentTimeMillis,
-            (partition, segment, reason) -> writers.roll(partition, segment, reason, null)),
+            rolls),
         "retention");
     startCompaction(
         new CompactionParts(
@@ -232,12 +251,14 @@ final class NodeComponents {
             livenessView::get,
             metadataLog,
             new CompactionCalls(plane.calls()),
-            (partition, segment, reason) -> writers.roll(partition, segment, reason, null),
+            rolls,
+            tiering,
             mayBlock));
     spawnWatched(
         StatusExchange.create(shared, parts.directory(), plane.calls(), log::metadata, status::set),
         "status");
     log.transactions().start();
+    tiering.start(log);
     reachable(reachable);
     replicationMetrics.sealedAtStart(plan.toSeal().size());
     registerMetricsAndFindings(parts);
@@ -340,6 +361,7 @@ final class NodeComponents {
 
   void stop() {
     footers.stop();
+    tiering.stop();
     log.metrics().stop();
   }
 

@@ -12,6 +12,7 @@ import io.floe.actors.metrics.QuorumMetrics;
 import io.floe.actors.partition.PartitionDirectory;
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.ScrubSettings;
+import io.floe.actors.tiering.TieringSettings;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.Decision;
@@ -126,6 +127,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
       long pendingBytesMax,
       WriterSettings writerSettings,
       Duration diskStallMax,
+      @Nullable TieringSettings tiering,
       PartitionDirectory directory,
       CompletableFuture<LogService> ready,
       CompletableFuture<Throwable> failed) {}

@@ -9,6 +9,7 @@ import io.floe.actors.partition.ReplicaPartitions;
 import io.floe.actors.transaction.NodeTransactions;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
+import io.floe.api.admin.TieringAdmin;
 import io.floe.api.group.Groups;
 import io.floe.api.health.Findings;
 import io.floe.api.limits.LimitRefusals;
@@ -84,6 +85,7 @@ final class NodeLog implements LogService, Log {
       Metrics metrics,
       LimitRefusals refusals,
       ReplicationOperations replication,
+      TieringAdmin tiering,
       Function<NodeId, @Nullable HostPort> nativeAddresses,
       @Nullable TlsFiles clusterTls,
       Function<LogService, NodeTransactions> createTransactions) {
@@ -113,7 +115,8 @@ final class NodeLog implements LogService, Log {
             replication,
             peers,
             findings,
-            refusals);
+            refusals,
+            tiering);
     this.transactions = createTransactions.apply(this);
   }
 

@@ -4,11 +4,13 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigValueFactory;
 import io.floe.actors.metadata.MetadataSettings;
+import io.floe.actors.tiering.TieringSettings;
 import io.floe.actors.transaction.TransactionSettings;
 import io.floe.consensus.transaction.Coordinators;
 import io.floe.model.InvalidSettingsException;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
+import io.floe.model.metadata.MetadataLimits;
 import io.floe.storage.StoreSettings;
 import io.floe.storage.log.LogSettings;
 import java.net.InetAddress;
@@ -52,6 +54,7 @@ public final class NodeSettingsCheck {
     check.partition();
     check.transactions();
     check.store();
+    check.tiering();
     return List.copyOf(check.mistakes);
   }
 
@@ -148,6 +151,14 @@ public final class NodeSettingsCheck {
     bytes("floe.store.index-interval-bytes", 1, Integer.MAX_VALUE);
     bytes("floe.store.hot-file-bytes", 0, Long.MAX_VALUE);
     number("floe.store.pool-files-max", 0);
+  }
+
+  private void tiering() {
+    run(() -> TieringSettings.of(config));
+    duration("floe.tiering.interval", Duration.ofSeconds(1), TIMER_MAX);
+    number("floe.tiering.points-kept", 1, MetadataLimits.RESTORE_POINTS_MAX);
+    duration("floe.tiering.sweep-interval", Duration.ofSeconds(1), AGE_MAX);
+    bytes("floe.tiering.cache-bytes", 4L << 20, Long.MAX_VALUE);
   }
 
   private void number(String key, int min) {

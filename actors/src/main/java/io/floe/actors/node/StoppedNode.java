@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// The locked data directory of a stopped node, during a cluster recovery.
 ///
 /// ```
-/// recovery/pending             the plan, while it is being applied; the node does not start
+/// recovery/pending             the plan, while it is being applied; the node does not start.
+///                              Empty while a restore has no plan yet
 /// recovery/<cluster id>/plan   the same file afterwards
 ///                      /previous/     the metadata log that was replaced
 ///                      /quarantine/   replicas that the recovered cluster does not use
@@ -54,7 +55,14 @@ final class StoppedNode implements AutoCloseable {
 
   /// Keeps a node from starting on a directory that is half recovered.
   static void requireNoPendingRecovery(Path dataDir) throws NodeStartException {
-    if (Files.exists(dataDir.resolve(RECOVERY).resolve(PENDING))) {
+    Path pending = dataDir.resolve(RECOVERY).resolve(PENDING);
+    if (Files.exists(pending) && pending.toFile().length() == 0) {
+      throw new NodeStartException(
+          "the restore into "
+              + dataDir
+              + " did not finish: empty the directory and run 'floe cluster restore' again");
+    }
+    if (Files.exists(pending)) {
       throw new NodeStartException(
           "the recovery of data directory "
               + dataDir

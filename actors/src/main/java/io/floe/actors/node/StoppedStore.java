@@ -12,6 +12,7 @@ import io.floe.model.metadata.RecordAges;
 import io.floe.model.metadata.RecoveryReport;
 import io.floe.storage.RecoveredSegment;
 import io.floe.storage.ScrubResult;
+import io.floe.storage.SegmentCopy;
 import io.floe.storage.SegmentReads;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.SegmentStore;
@@ -234,6 +235,17 @@ final class StoppedStore implements AutoCloseable {
           .filter(end -> end.offset() < endOffset)
           .toList();
     }
+  }
+
+  /// Stores a sealed segment, durably.
+  void add(
+      SegmentSpec spec, List<ByteBuffer> batches, long endOffset, long digest, byte[] producerState)
+      throws StoreException, IOException {
+    SegmentCopy copy = store.beginCopy(spec);
+    for (ByteBuffer batch : batches) {
+      await(copy.append(batch));
+    }
+    await(copy.finish(endOffset, digest, producerState));
   }
 
   /// Saves the files of replicas in a directory, then deletes from the store those that are not

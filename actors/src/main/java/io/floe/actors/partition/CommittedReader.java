@@ -179,6 +179,17 @@ final class CommittedReader {
       if (!segment.isSealed()) {
         return takeOpenList(chain);
       }
+      if (segment.isArchive()) {
+        return lists
+            .objects()
+            .locate(segment, null, next)
+            .thenCompose(found -> takeSealedList(List.of(found.segment()), 0));
+      }
+      return takeSealedList(chain, index);
+    }
+
+    private CompletableFuture<Void> takeSealedList(List<SegmentRecord> chain, int index) {
+      SegmentRecord segment = chain.get(index);
       next = Math.max(next, segment.baseOffset());
       // Only a recovery leaves an open transaction before a rewritten segment. Its marker is lost.
       if (!lists.mayBeStored() || segment.isRewritten()) {

@@ -54,6 +54,7 @@ public final class Footers implements Finishing {
   /// @param mayBlock runs what reads the disk
   /// @param onFatal called when the store failed
   public Footers(
+      ObjectSegments objects,
       SegmentStore store,
       ReplicaId self,
       PeerProducerStates others,
@@ -63,8 +64,9 @@ public final class Footers implements Finishing {
     this.mayBlock = mayBlock;
     this.later = CompletableFuture.delayedExecutor(RETRY_SECONDS, TimeUnit.SECONDS, mayBlock);
     this.onFatal = onFatal;
-    this.tables = new ProducerStates(store, self, others, mayBlock);
-    this.outcomes = new OutcomeLists(store, self, others, mayBlock, OutcomeLists.CACHE_WEIGHT_MAX);
+    this.tables = new ProducerStates(objects, store, self, others, mayBlock);
+    this.outcomes =
+        new OutcomeLists(objects, store, self, others, mayBlock, OutcomeLists.CACHE_WEIGHT_MAX);
   }
 
   ProducerStates tables() {

@@ -30,6 +30,12 @@ final class LocalSegmentSource implements SegmentSource {
     this.onDamaged = onDamaged;
   }
 
+  static LocalSegmentSource of(PartitionShared shared) {
+    SegmentSource peers = PeerSegmentSource.of(shared.replica(), shared.plane(), shared.mayBlock());
+    return new LocalSegmentSource(
+        shared.store().reads(), shared.replica(), peers, shared.onDamaged());
+  }
+
   /// See [SegmentReads#bytesBetween].
   long bytesBetween(SegmentRecord segment, long fromOffset, long toOffset) throws StoreException {
     return store.bytesBetween(segment.id(), fromOffset, toOffset);

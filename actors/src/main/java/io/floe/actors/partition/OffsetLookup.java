@@ -93,13 +93,13 @@ final class OffsetLookup {
             () -> CompletableFuture.failedFuture(failure));
   }
 
-  /// The metadata has only the oldest epoch of a rewritten segment.
+  /// The metadata has only the oldest epoch of a rewritten segment or an archive.
   private CompletableFuture<Optional<RecordPosition>> withBatchEpoch(
       Optional<RecordPosition> found) {
     RecordPosition position = found.orElse(null);
     SegmentRecord segment =
         position == null ? null : SegmentChain.segmentOf(record.chain(), position.offset());
-    if (position == null || segment == null || !segment.isRewritten()) {
+    if (position == null || segment == null || !(segment.isRewritten() || segment.isArchive())) {
       return CompletableFuture.completedFuture(found);
     }
     offset = position.offset();

@@ -28,9 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The outcome lists of sealed segments, with one bounded cache for the node.
 ///
-/// A list comes from the local footer, else from a peer's, else from the segment's batches. If none
-/// of that works, the future fails with a `StoreException`: a list is never assumed to be empty. A
-/// rewritten segment has no list, because compaction has resolved its transactions.
+/// An evicted segment's list comes from its object. Any other comes from the local footer, else
+/// from a peer's, else from the segment's batches. If none of that works, the future fails with a
+/// `StoreException`: a list is never assumed to be empty. A rewritten segment has no list, because
+/// compaction has resolved its transactions.
 ///
 /// Thread-safety: any thread that may block.
 final class OutcomeLists {
@@ -40,6 +41,7 @@ final class OutcomeLists {
   /// What an empty list takes.
   private static final int LIST_WEIGHT = 10;
 
+  private final ObjectSegments objects;
   private final SegmentStore store;
   private final ReplicaId self;
   private final PeerProducerStates peers;
@@ -73,16 +75,22 @@ final class OutcomeLists {
   }
 
   OutcomeLists(
+      ObjectSegments objects,
       SegmentStore store,
       ReplicaId self,
       PeerProducerStates peers,
       Executor mayBlock,
       long weightMax) {
+    this.objects = objects;
     this.store = store;
     this.self = self;
     this.peers = peers;
     this.mayBlock = mayBlock;
     this.weightMax = weightMax;
+  }
+
+  ObjectSegments objects() {
+    return objects;
   }
 
   /// Whether a sealed segment, or a file that this node found at its start, may hold a transaction.
@@ -172,6 +180,9 @@ final class OutcomeLists {
   private CompletableFuture<Entry> load(
       List<SegmentRecord> chain, int index, SegmentSource source) {
     SegmentRecord segment = chain.get(index);
+    if (segment.isEvicted()) {
+      return loadFromObject(segment);
+    }
     long end = SegmentChain.endOf(segment, -1);
     List<NodeId> holders = PeerSegmentSource.holders(segment, self);
     OutcomeList local =
@@ -181,6 +192,22 @@ final class OutcomeLists {
       return CompletableFuture.completedFuture(new Entry(local, true));
     }
     return loadElsewhere(chain, index, source);
+  }
+
+  /// Without its footer an object cannot be read, so there is nothing to rebuild the list from.
+  private CompletableFuture<Entry> loadFromObject(SegmentRecord segment) {
+    return objects
+        .producerState(segment)
+        .thenCompose(
+            bytes -> {
+              OutcomeList list = decode(bytes, segment.baseOffset(), segment.sealed().endOffset());
+              return list != null
+                  ? CompletableFuture.completedFuture(new Entry(list, false))
+                  : CompletableFuture.failedFuture(
+                      new StoreException(
+                          StoreException.Category.IO,
+                          "the object of segment " + segment.id() + " has no outcome list"));
+            });
   }
 
   private CompletableFuture<Entry> loadElsewhere(

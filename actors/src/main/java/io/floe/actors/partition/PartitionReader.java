@@ -17,7 +17,7 @@ import org.pcollections.PVector;
 /// Thread-safety: any thread that may read the disk.
 final class PartitionReader {
   private final PartitionState state;
-  private final LocalSegmentSource source;
+  private final TieredSegmentSource source;
   private final Supplier<CompletableFuture<Boolean>> confirmLeadership;
   private final Executor mayBlock;
 
@@ -31,7 +31,7 @@ final class PartitionReader {
 
   PartitionReader(
       PartitionState state,
-      LocalSegmentSource source,
+      TieredSegmentSource source,
       Supplier<CompletableFuture<Boolean>> confirmLeadership,
       Executor mayBlock) {
     this.state = state;
@@ -158,12 +158,12 @@ final class PartitionReader {
       return 0;
     }
     SegmentRecord segment = SegmentChain.segmentOf(chain, from);
-    if (SegmentChain.endOf(segment, committed) < committed) {
+    if (segment.isEvicted() || SegmentChain.endOf(segment, committed) < committed) {
       // Thousands of segments may follow, and measuring each would read its index file.
       return limitBytes;
     }
     try {
-      return Math.min(source.bytesBetween(segment, from, committed), limitBytes);
+      return Math.min(source.replicas().bytesBetween(segment, from, committed), limitBytes);
     } catch (StoreException e) {
       // Ends the reader's wait, so that its read reports the error.
       return limitBytes;

@@ -3,6 +3,7 @@ package io.floe.actors.partition;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.api.log.AppendResult;
 import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.consensus.metadata.core.TieringEvent;
 import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
 import io.floe.consensus.replication.core.lifecycle.ReplicaExchange;
 import io.floe.model.NodeId;
@@ -92,6 +93,8 @@ public final class Partitions {
         case MetadataEvent.ReplicaReplaced replaced -> chainChanged(replaced.partition());
         case MetadataEvent.PartitionsTrimmed trimmed -> trimmed.applied().forEach(this::trimmed);
         case MetadataEvent.CompactionEvent compaction -> compactionChanged(compaction.partition());
+        case TieringEvent.OfChain tiering -> chainChanged(tiering.partition());
+        case TieringEvent.StateSet tiering -> {}
         case MetadataEvent.ClusterFounded founded -> {}
         case MetadataEvent.FeatureLevelRaised raised -> {}
         case MetadataEvent.NodeRegistered registered -> {}

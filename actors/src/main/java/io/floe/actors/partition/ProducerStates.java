@@ -24,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PVector;
 import org.slf4j.Logger;
@@ -56,6 +57,7 @@ final class ProducerStates {
   /// A minute: whoever has what is missing here may be starting again.
   private static final int RESTART_ROUNDS = 600;
 
+  private final ObjectSegments objects;
   private final SegmentStore store;
   private final ReplicaId self;
   private final PeerProducerStates others;
@@ -73,8 +75,14 @@ final class ProducerStates {
   /// @param isWhole whether no batch was passed over
   private record Made(ProducerState table, boolean isWhole) {}
 
-  ProducerStates(SegmentStore store, ReplicaId self, PeerProducerStates others, Executor mayBlock) {
+  ProducerStates(
+      ObjectSegments objects,
+      SegmentStore store,
+      ReplicaId self,
+      PeerProducerStates others,
+      Executor mayBlock) {
     this(
+        objects,
         store,
         self,
         others,
@@ -84,11 +92,13 @@ final class ProducerStates {
 
   /// @param later runs what others are asked again
   ProducerStates(
+      ObjectSegments objects,
       SegmentStore store,
       ReplicaId self,
       PeerProducerStates others,
       Executor mayBlock,
       Executor later) {
+    this.objects = objects;
     this.store = store;
     this.self = self;
     this.others = others;
@@ -120,6 +130,12 @@ final class ProducerStates {
       }
     }
     long base = partition.last().baseOffset();
+    SegmentRecord before = partition.chain().get(last - 1);
+    if (before.isEvicted() && before.sealed().endOffset() < base) {
+      // After a restore, producers are beyond the sequences in the object, and writes must not
+      // depend on the object store.
+      return CompletableFuture.completedFuture(at(base));
+    }
     return atEndOfBefore(partition, last)
         .thenApply(
             table -> {
@@ -133,6 +149,18 @@ final class ProducerStates {
 
   /// The table at the end of the segment before the one at index `last`; belongs to the caller.
   CompletionStage<ProducerState> atEndOfBefore(PartitionRecord partition, int last) {
+    SegmentRecord before = partition.chain().get(last - 1);
+    if (before.remote() == null) {
+      return ofReplicas(partition, last);
+    }
+    Supplier<CompletionStage<ProducerState>> ofObject =
+        () -> objects.producerState(before).thenApply(ProducerState::decode);
+    return before.isEvicted()
+        ? ofObject.get()
+        : ofReplicas(partition, last).exceptionallyCompose(_ -> ofObject.get());
+  }
+
+  private CompletionStage<ProducerState> ofReplicas(PartitionRecord partition, int last) {
     SegmentRecord before = partition.chain().get(last - 1);
     byte[] inMemory =
         before.state() instanceof SegmentState.Sealed sealed

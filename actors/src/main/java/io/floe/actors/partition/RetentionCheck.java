@@ -7,6 +7,7 @@ import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.OpenFact;
 import io.floe.consensus.metadata.core.MetadataCommand.TrimItem;
 import io.floe.consensus.metadata.core.MetadataMachine;
+import io.floe.consensus.retention.ArchiveRetention;
 import io.floe.consensus.retention.RetentionPlan;
 import io.floe.consensus.retention.RetentionPolicy;
 import io.floe.consensus.retention.SegmentStatus;
@@ -42,6 +43,7 @@ final class RetentionCheck {
   private final PartitionShared shared;
   private final PartitionDirectory directory;
   private final SegmentAges ages;
+  private boolean hasPageFailed;
 
   /// What is to be done about a partition.
   ///
@@ -71,6 +73,7 @@ final class RetentionCheck {
 
   List<Step> at(MetadataState state, long nowMillis) {
     ages.beginCheck();
+    hasPageFailed = false;
     List<TopicRecord> topics = new ArrayList<>(state.topics());
     // A check has limits on waiting and reading. In a fixed order, one topic could use them up
     // before another has its turn, every time.
@@ -120,9 +123,24 @@ final class RetentionCheck {
     RetentionPolicy policy = RetentionPolicy.of(topic);
     Open open = new Open(partition.last(), served.highWatermark(), policy, nowMillis);
     RetentionPlan plan =
-        RetentionPlan.of(partition, policy, nowMillis, open, new Sealed(partition.chain()));
+        ArchiveRetention.plan(
+            partition, policy, nowMillis, open, new Sealed(partition.chain()), this::entries);
     Step step = step(state, topic, id, partition, plan);
     return step.trim() != null || step.roll() != null ? step : null;
+  }
+
+  /// After one failure a check asks the object store no more, so that other topics get their turn.
+  private @Nullable List<SegmentRecord> entries(SegmentRecord archive) {
+    try {
+      return hasPageFailed ? null : shared.footers().outcomes().objects().entries(archive).join();
+    } catch (CompletionException e) {
+      StoreException cause = SegmentSource.causeOf(e);
+      hasPageFailed = cause.category() != StoreException.Category.DAMAGED;
+      LOG.atWarn()
+          .addKeyValue("cause", cause.getMessage())
+          .log("an index page cannot be read; its segments stay until the next check");
+      return null;
+    }
   }
 
   private Step step(

@@ -14,6 +14,7 @@ import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.transaction.Isolation;
 import io.floe.storage.SegmentReads;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -49,11 +50,8 @@ public final class SealedSegments {
     DataPlane plane = shared.plane();
     SegmentReads reads = shared.store().reads();
     source =
-        new LocalSegmentSource(
-            reads,
-            shared.replica(),
-            PeerSegmentSource.of(shared.replica(), plane, shared.mayBlock()),
-            shared.onDamaged());
+        new TieredSegmentSource(
+            LocalSegmentSource.of(shared), shared.footers().outcomes().objects(), List::of);
     OtherReplicas remote = plane == null ? null : OtherReplicas.of(shared.replica(), plane);
     ages = new SegmentAges(reads, remote, System::currentTimeMillis, System::nanoTime);
   }

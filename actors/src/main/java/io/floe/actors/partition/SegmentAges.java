@@ -6,6 +6,7 @@ import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.CodecUnavailableException;
 import io.floe.model.batch.TimestampRange;
+import io.floe.model.metadata.RemoteSegment;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.storage.SegmentReads;
@@ -140,6 +141,9 @@ final class SegmentAges {
     if (!(segment.state() instanceof SegmentState.Sealed sealed)) {
       return null;
     }
+    if (sealed.remote() != null) {
+      return SegmentStatus.of(sealed.remote());
+    }
     Known known = known(segment);
     if (known.summary == null && !loadLocal(segment, known)) {
       known.summary = askOthers(segment);
@@ -195,6 +199,13 @@ final class SegmentAges {
   /// The largest timestamp of a sealed segment's records, found by decoding all of them once. Empty
   /// when a record has no timestamp or cannot be read, or when this check has no time left.
   OptionalLong newestRecord(SegmentRecord segment) {
+    RemoteSegment object = segment.remote();
+    if (object != null) {
+      // The upload has decoded the records.
+      return object.maxTimestamp() < 0
+          ? OptionalLong.empty()
+          : OptionalLong.of(object.maxTimestamp());
+    }
     Known known = known(segment);
     if (!known.wasRead
         && readNanos < READ_TIME_MAX.toNanos()

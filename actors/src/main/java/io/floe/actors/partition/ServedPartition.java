@@ -33,7 +33,7 @@ final class ServedPartition implements PartitionLog {
   private static final long ASK_TIMEOUT_SECONDS = 25;
 
   private final PartitionState state;
-  private final SegmentSource source;
+  private final TieredSegmentSource source;
   private final PartitionReader reader;
   private final StableOffsets stable;
   private final CommittedReader committed;
@@ -47,7 +47,7 @@ final class ServedPartition implements PartitionLog {
 
   ServedPartition(
       PartitionState state,
-      LocalSegmentSource source,
+      LocalSegmentSource replicas,
       OutcomeLists lists,
       @Nullable ActorRef<PartitionCommand> router,
       long pendingBytesMax,
@@ -55,7 +55,7 @@ final class ServedPartition implements PartitionLog {
       TopicTraffic traffic) {
     this.traffic = traffic;
     this.state = state;
-    this.source = source;
+    this.source = new TieredSegmentSource(replicas, lists.objects(), () -> state.record().chain());
     this.router = router;
     this.reader = new PartitionReader(state, source, this::confirmLeadership, mayBlock);
     this.mayBlock = mayBlock;
@@ -68,10 +68,9 @@ final class ServedPartition implements PartitionLog {
 
   static ServedPartition of(
       PartitionShared shared, PartitionState state, @Nullable ActorRef<PartitionCommand> router) {
-    SegmentSource peers = PeerSegmentSource.of(shared.replica(), shared.plane(), shared.mayBlock());
     return new ServedPartition(
         state,
-        new LocalSegmentSource(shared.store().reads(), shared.replica(), peers, shared.onDamaged()),
+        LocalSegmentSource.of(shared),
         shared.footers().outcomes(),
         router,
         shared.pendingBytesMax(),

@@ -100,6 +100,7 @@ public final class Replication {
   private final FailoverSeals failoverSeals;
   private final ActorRef<MetadataProtocol> metadataLog;
   private final AtomicReference<@Nullable LivenessView> livenessView;
+  private final AtomicBoolean hasRoomForCopies = new AtomicBoolean(true);
   private final Set<NodeId> peers = new HashSet<>();
   private final AtomicReference<MetadataState> metadata;
 
@@ -146,7 +147,6 @@ public final class Replication {
                 livenessView),
             "seals");
     Set<SegmentId> copying = ConcurrentHashMap.newKeySet();
-    AtomicBoolean hasRoomForCopies = new AtomicBoolean(true);
     HostNode node = new HostNode(writers, copying, hasRoomForCopies);
     host = spawner.spawn(ReplicaHost.create(shared, node, state), "replicas");
     repairs =
@@ -302,6 +302,11 @@ public final class Replication {
   /// A read met damage in a copy here. Any thread.
   public void damageMet(SegmentId segment) {
     scrubs.tell(new Scrubbing.Suspect(segment));
+  }
+
+  /// Whether the disk is nearly full. Any thread.
+  public boolean isDiskShort() {
+    return !hasRoomForCopies.get();
   }
 
   /// Copies the outputs of other nodes' rewrites.

@@ -271,7 +271,12 @@ final class CompactedPartition {
 
   ProducerStates tables() {
     return new ProducerStates(
-        store, StoredPartition.SELF, this::fetchFooter, Runnable::run, ForkJoinPool.commonPool());
+        ObjectSegments.NONE,
+        store,
+        StoredPartition.SELF,
+        this::fetchFooter,
+        Runnable::run,
+        ForkJoinPool.commonPool());
   }
 
   ServedPartition serve() {
@@ -283,7 +288,12 @@ final class CompactedPartition {
     ReplicaId self = StoredPartition.SELF;
     OutcomeLists lists =
         new OutcomeLists(
-            store, self, this::fetchFooter, Runnable::run, OutcomeLists.CACHE_WEIGHT_MAX);
+            ObjectSegments.NONE,
+            store,
+            self,
+            this::fetchFooter,
+            Runnable::run,
+            OutcomeLists.CACHE_WEIGHT_MAX);
     lists.transactionsEnabled();
     SegmentSource peers = new PeerSegmentSource(self, _ -> true, this::answerAsPeer, Runnable::run);
     return new ServedPartition(

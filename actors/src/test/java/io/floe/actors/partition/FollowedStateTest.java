@@ -53,6 +53,7 @@ class FollowedStateTest {
     try (SegmentStore store = SegmentStores.open(StoreSettings.of(dir))) {
       Footers footers =
           new Footers(
+              ObjectSegments.NONE,
               store,
               new ReplicaId(new NodeId(1), store.incarnation()),
               (from, segment, onTable) -> onTable.accept(null),

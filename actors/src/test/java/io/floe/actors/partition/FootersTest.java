@@ -65,6 +65,7 @@ class FootersTest {
       CompletableFuture<Throwable> fatal = new CompletableFuture<>();
       Footers footers =
           new Footers(
+              ObjectSegments.NONE,
               store,
               new ReplicaId(new NodeId(1), store.incarnation()),
               (from, segment, onTable) -> onTable.accept(null),
@@ -97,6 +98,7 @@ class FootersTest {
       fill(store, MarkerBatch.build(7, (short) 0, false, 0, 0).put(69, (byte) 1));
       Footers footers =
           new Footers(
+              ObjectSegments.NONE,
               store,
               new ReplicaId(new NodeId(1), store.incarnation()),
               (from, segment, onTable) -> onTable.accept(null),
@@ -119,6 +121,7 @@ class FootersTest {
       fill(store, marker);
       Footers footers =
           new Footers(
+              ObjectSegments.NONE,
               store,
               new ReplicaId(new NodeId(1), store.incarnation()),
               (from, segment, onTable) -> onTable.accept(null),
@@ -138,6 +141,7 @@ class FootersTest {
     Deque<Runnable> tasks = new ArrayDeque<>();
     Footers footers =
         new Footers(
+            ObjectSegments.NONE,
             new FakeStore(),
             new ReplicaId(new NodeId(1), new StoreIncarnation(1)),
             (from, segment, onTable) -> onTable.accept(null),

@@ -87,6 +87,7 @@ final class PartitionRig {
         new PartitionShared(
             store,
             new Footers(
+                ObjectSegments.NONE,
                 store,
                 new ReplicaId(self.node(), new StoreIncarnation(1)),
                 (from, segment, onTable) -> onTable.accept(null),

@@ -136,7 +136,12 @@ class PeerReadsTest {
         new PartitionState(new PartitionId(new TopicId(UUID.randomUUID()), 0), record),
         new LocalSegmentSource(store, SELF, peers, _ -> {}),
         new OutcomeLists(
-            new FakeStore(), SELF, (_, _, none) -> none.accept(null), Runnable::run, 0),
+            ObjectSegments.NONE,
+            new FakeStore(),
+            SELF,
+            (_, _, none) -> none.accept(null),
+            Runnable::run,
+            0),
         null,
         0,
         Runnable::run,

@@ -133,6 +133,7 @@ class ProducerStatesTest {
           .get(60, TimeUnit.SECONDS);
       ProducerStates tables =
           new ProducerStates(
+              ObjectSegments.NONE,
               store,
               new ReplicaId(new NodeId(1), store.incarnation()),
               (from, id, onTable) -> asked.add(from),
@@ -194,6 +195,7 @@ class ProducerStatesTest {
       }
       ProducerStates tables =
           new ProducerStates(
+              ObjectSegments.NONE,
               store,
               isFormerFollower && opened.last().writer().node().equals(new NodeId(1))
                   ? replicas.getLast()

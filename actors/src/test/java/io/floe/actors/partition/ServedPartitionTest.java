@@ -84,7 +84,12 @@ class ServedPartitionTest {
         new PartitionState(new PartitionId(new TopicId(UUID.randomUUID()), 0), record),
         new LocalSegmentSource(reads, REPLICA, peers, onDamaged),
         new OutcomeLists(
-            new FakeStore(), REPLICA, (_, _, none) -> none.accept(null), Runnable::run, 0),
+            ObjectSegments.NONE,
+            new FakeStore(),
+            REPLICA,
+            (_, _, none) -> none.accept(null),
+            Runnable::run,
+            0),
         actor.getRef(),
         1_000,
         Runnable::run,

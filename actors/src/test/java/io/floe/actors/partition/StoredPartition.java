@@ -142,6 +142,7 @@ final class StoredPartition {
 
   OutcomeLists lists(long weightMax) {
     return new OutcomeLists(
+        ObjectSegments.NONE,
         store,
         SELF,
         (_, segment, onTable) -> onTable.accept(peerFooters.get(index(segment))),

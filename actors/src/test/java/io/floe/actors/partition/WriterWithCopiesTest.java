@@ -132,6 +132,7 @@ class WriterWithCopiesTest {
     return new PartitionShared(
         store,
         new Footers(
+            ObjectSegments.NONE,
             store,
             SELF.replica(),
             (from, id, onTable) -> onTable.accept(null),

@@ -9,6 +9,7 @@ import io.floe.actors.TestKits;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.partition.Footers;
+import io.floe.actors.partition.ObjectSegments;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.replication.core.repair.CopyPacer;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
@@ -122,6 +123,7 @@ class ReplicaSyncTest {
     store = SegmentStores.open(StoreSettings.of(dir.resolve("store")));
     footers =
         new Footers(
+            ObjectSegments.NONE,
             store,
             SELF.replica(),
             (from, segment, onTable) -> onTable.accept(null),

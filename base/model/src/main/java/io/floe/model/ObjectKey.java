@@ -12,6 +12,9 @@ import java.util.regex.Pattern;
 /// @param nonce random, so that no key is used twice
 public record ObjectKey(
     String clusterId, PartitionId partition, SegmentId segment, long sweep, long nonce) {
+  /// The prefix of all markers, so that a store's clusters can be listed without their objects.
+  public static final String MARKERS = "clusters/";
+
   private static final Pattern FORM =
       Pattern.compile("([\\w-]+)/([0-9a-f-]{36})/(\\d+)/(\\d+)-(\\d+)-([0-9a-f]{16})");
 
@@ -39,7 +42,7 @@ public record ObjectKey(
   /// The key of the object that a cluster writes before its first upload. A store without it is the
   /// wrong bucket, or a volume that is not mounted.
   public static String marker(String clusterId) {
-    return clusterId + "/cluster";
+    return MARKERS + clusterId;
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.floe.cli.output.Json;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.TextTable;
 import io.floe.cli.recovery.RecoverCommand;
+import io.floe.cli.recovery.RestoreCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Spec;
       ForceSealCommand.class,
       UpgradeCommand.class,
       RecoverCommand.class,
+      RestoreCommand.class,
     },
     footer = {"", "Examples:", "  floe cluster status", "  floe cluster drain 2"})
 public final class ClusterCommand implements Runnable {

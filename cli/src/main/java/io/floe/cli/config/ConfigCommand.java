@@ -3,7 +3,9 @@ package io.floe.cli.config;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigValue;
+import io.floe.actors.tiering.TieringSettings;
 import io.floe.cli.options.HelpOption;
+import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.ExitCodes;
 import io.floe.cli.output.Json;
 import io.floe.cli.output.StandardOutput;
@@ -29,7 +31,7 @@ public final class ConfigCommand {
       name = "check",
       description =
           "Validate the configuration as 'floe start' does, and show each value with its origin."
-              + " Starts nothing and writes nothing.",
+              + " Starts nothing and writes nothing. It lists the object store, if there is one.",
       sortOptions = false,
       footer = {
         "",
@@ -60,6 +62,11 @@ public final class ConfigCommand {
       NodeConfiguration configuration = node.load();
       try (StandardOutput out = StandardOutput.open()) {
         print(configuration, out);
+      }
+      TieringSettings tiering = configuration.tiering();
+      String problem = tiering == null ? null : tiering.storeProblem();
+      if (problem != null) {
+        throw CommandFailure.usage("floe.tiering: the object store cannot be used: " + problem);
       }
       return ExitCodes.OK;
     }

@@ -2,8 +2,10 @@ package io.floe.cli.config;
 
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
+import io.floe.actors.tiering.TieringSettings;
 import io.floe.cli.config.Setting.Source;
 import io.floe.cli.logging.LogSettings;
+import io.floe.cli.output.CommandFailure;
 import io.floe.http.diagnostics.NodeSetting;
 import io.floe.server.ServerSettings;
 import java.lang.management.ManagementFactory;
@@ -12,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The validated configuration of a node, and the origin of each value.
 public final class NodeConfiguration {
@@ -33,6 +36,20 @@ public final class NodeConfiguration {
 
   public ServerSettings server() {
     return server;
+  }
+
+  /// Null without an object store.
+  public @Nullable TieringSettings tiering() {
+    return TieringSettings.of(server().config());
+  }
+
+  /// Errors: a usage failure without an object store.
+  public TieringSettings requireTiering() {
+    TieringSettings tiering = tiering();
+    if (tiering == null) {
+      throw CommandFailure.usage("the configuration has no floe.tiering.url");
+    }
+    return tiering;
   }
 
   public LogSettings log() {

@@ -163,6 +163,14 @@ public final class NodeOptions {
     }
   }
 
+  /// As if only `--config` and `--data-dir` had been given.
+  public static NodeOptions ofFile(Path file, @Nullable Path dataDir) {
+    NodeOptions options = new NodeOptions();
+    options.file = file;
+    options.dataDir = dataDir;
+    return options;
+  }
+
   /// The keys that the options other than `--config` and `--set` stand for.
   List<Setting> settings() {
     List<Setting> all = new ArrayList<>();

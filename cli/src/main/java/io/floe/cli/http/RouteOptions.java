@@ -3,8 +3,10 @@ package io.floe.cli.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.output.StandardOutput;
+import io.floe.cli.output.Terminal;
 import io.floe.http.rest.Json;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,8 @@ import picocli.CommandLine.Option;
 /// reads the response into the route's own record, and prints the lines that the command makes of
 /// it. Names in a target must pass through [ApiClient#encode].
 public final class RouteOptions {
+  private static final long POLL_NANOS = 200_000_000;
+
   @Mixin BootstrapOption node = new BootstrapOption();
 
   @Option(names = "--json", description = "Print the admin API's response as one JSON object.")
@@ -44,6 +48,33 @@ public final class RouteOptions {
     try (ApiClient api = client()) {
       JsonNode response = api.send(method, target, body);
       print(response, () -> text.apply(api.read(response, type)));
+    }
+  }
+
+  /// Starts a run with a POST, asks the same path until it has ended, and prints the result.
+  ///
+  /// @param progress describes a run that goes on; null for one that has ended
+  public <T> T run(
+      String path,
+      Object body,
+      Class<T> type,
+      Function<T, @Nullable String> progress,
+      Function<T, List<String>> text) {
+    Terminal terminal = Terminal.standardError();
+    try (ApiClient api = client()) {
+      for (JsonNode response = api.send("POST", path, body); ; response = api.get(path)) {
+        T run = api.read(response, type);
+        String line = progress.apply(run);
+        if (line == null) {
+          terminal.clearProgress();
+          print(response, () -> text.apply(run));
+          return run;
+        }
+        terminal.progress(line);
+        LockSupport.parkNanos(POLL_NANOS);
+      }
+    } finally {
+      terminal.clearProgress();
     }
   }
 

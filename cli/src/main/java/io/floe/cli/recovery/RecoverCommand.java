@@ -3,6 +3,7 @@ package io.floe.cli.recovery;
 import io.floe.actors.node.ClusterRecovery;
 import io.floe.actors.node.ClusterRecovery.Stage;
 import io.floe.actors.node.RecoveryException;
+import io.floe.cli.config.NodeOptions;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.Json;
@@ -62,6 +63,13 @@ public final class RecoverCommand implements Runnable {
       paramLabel = "FILE",
       description = "A metadata backup, which is used if it is newer than the survivors' logs.")
   @Nullable Path backup;
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description =
+          "A node's configuration, if it has floe.tiering. The newest restore point then counts as a backup.")
+  @Nullable Path config;
 
   @Option(
       names = "--node-id",
@@ -132,7 +140,11 @@ public final class RecoverCommand implements Runnable {
         !dataDirs.isEmpty() || !inventories.isEmpty() || plan != null,
         "name the survivors with --data-dir or --inventory");
     boolean hasPlanInput =
-        backup != null || nodeId != null || reason != null || !inventories.isEmpty();
+        backup != null
+            || config != null
+            || nodeId != null
+            || reason != null
+            || !inventories.isEmpty();
     require(
         inventoryToSave == null
             || (dataDirs.size() == 1
@@ -205,7 +217,12 @@ public final class RecoverCommand implements Runnable {
             plan,
             Objects.requireNonNullElse(reason, DRY_RUN_REASON),
             !isUnverified,
-            isDryRun);
+            isDryRun,
+            config == null
+                ? null
+                : NodeOptions.ofFile(config, dataDirs.isEmpty() ? null : dataDirs.getFirst())
+                    .load()
+                    .requireTiering());
     try (ClusterRecovery recovery = ClusterRecovery.prepare(request, terminal::progress)) {
       Stage found = recovery.stage();
       // A dry run's id and reason are those of a plan that is thrown away.

@@ -25,7 +25,12 @@ import java.util.stream.Collectors;
 /// Prints a [RecoveryReport] as text or JSON.
 ///
 /// @param isKept false for a dry run, whose new cluster id and reason mean nothing
-record ReportWriter(RecoveryReport report, boolean isKept) {
+/// @param isRestore whether the records come from the object store instead of from survivors
+record ReportWriter(RecoveryReport report, boolean isKept, boolean isRestore) {
+  ReportWriter(RecoveryReport report, boolean isKept) {
+    this(report, isKept, false);
+  }
+
   /// The report as a recovered directory keeps it, by file name.
   Map<String, byte[]> files() {
     return Map.of(
@@ -52,8 +57,11 @@ record ReportWriter(RecoveryReport report, boolean isKept) {
     out.line(
         "metadata    %s, up to entry %s, feature level %s"
             .formatted(report.source(), report.sourceIndex(), report.featureLevel().number()));
-    out.line("survivors   " + nodes(report.survivors()) + " (first voter: " + report.voter() + ")");
-    out.line("lost nodes  " + nodes(report.lostNodes()));
+    if (!isRestore) {
+      out.line(
+          "survivors   " + nodes(report.survivors()) + " (first voter: " + report.voter() + ")");
+      out.line("lost nodes  " + nodes(report.lostNodes()));
+    }
     writePartitions(out);
     writeQuarantine(out);
     out.line("");
@@ -89,7 +97,8 @@ record ReportWriter(RecoveryReport report, boolean isKept) {
       out.line(lines.get(i) + "  " + losses.get(i));
     }
     out.line("");
-    risks.forEach(risk -> out.line(word(risk) + ": " + meaning(risk)));
+    risks.forEach(
+        risk -> out.line(word(risk) + ": " + (isRestore ? restoreMeaning(risk) : meaning(risk))));
   }
 
   private static String range(Range range) {
@@ -102,6 +111,15 @@ record ReportWriter(RecoveryReport report, boolean isKept) {
 
   private static String offsets(long from, long to) {
     return to - from == 1 ? Long.toString(from) : from + "-" + (to - 1);
+  }
+
+  private static String restoreMeaning(Risk risk) {
+    return switch (risk) {
+      case MISSING -> "these offsets were not uploaded.";
+      case DAMAGED -> "some of these offsets cannot be read from the object store.";
+      case UNKNOWN -> "the restore point ends here; whatever was written from here on is lost.";
+      case UNCONFIRMED, STALE -> meaning(risk);
+    };
   }
 
   private static String meaning(Risk risk) {

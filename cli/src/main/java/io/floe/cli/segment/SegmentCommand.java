@@ -99,7 +99,9 @@ public final class SegmentCommand implements Runnable {
             Long.toString(segment.baseOffset()),
             segment.endOffset() < 0 ? "-" : Long.toString(segment.endOffset()),
             segment.writer().toString(),
-            String.join(",", ReportCodec.encodeReplicas(segment.replicas())),
+            segment.isEvicted()
+                ? "object store"
+                : String.join(",", ReportCodec.encodeReplicas(segment.replicas())),
             Integer.toString(segment.ackQuorum()),
             ReportCodec.encodeState(segment.state())
                 + (segment.isRewritten() ? ", rewritten" : ""));

@@ -284,7 +284,7 @@ public final class CompactionPass {
                 self,
                 targets(context),
                 other != null && isSuperseded ? other.output() : null),
-            (output, holders, now) ->
+            (output, object, holders, now) ->
                 new MetadataCommand.CommitRewrite(
                     id,
                     scope().topicVersion(),
@@ -292,7 +292,8 @@ public final class CompactionPass {
                     output.digest(),
                     holders,
                     group.ages(),
-                    cleanStep(output.sizeBytes(), now)),
+                    cleanStep(output.sizeBytes(), now),
+                    object),
             proposals,
             rules,
             context,

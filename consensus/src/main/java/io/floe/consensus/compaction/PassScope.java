@@ -3,6 +3,7 @@ package io.floe.consensus.compaction;
 import io.floe.consensus.retention.SegmentStatus;
 import io.floe.model.metadata.CompactionState;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.RemoteSegment;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A pass covers the chain from its start. It ends before the first segment that is open, is
 /// damaged, has no durable footer yet, reaches beyond the last stable offset, or is dirty and
-/// younger than `min.compaction.lag.ms`.
+/// younger than `min.compaction.lag.ms`. In a tiered topic it stays within the uploaded prefix and
+/// its last stable offset, because a restore point could otherwise lack both values of a key.
 ///
 /// @param partition the record from which this was computed
 /// @param reason why a pass is due; null if none is
@@ -111,6 +113,7 @@ public record PassScope(
     private long cleanBytes;
     private long dirtyBytes;
     private long stableOffset = -1;
+    private long uploadedStableOffset;
     private @Nullable String damage;
     private @Nullable String unavailable;
 
@@ -125,6 +128,12 @@ public record PassScope(
     }
 
     PassScope scope() {
+      for (SegmentRecord segment : partition.chain()) {
+        if (!(segment.remote() instanceof RemoteSegment.Uploaded object)) {
+          break;
+        }
+        uploadedStableOffset = object.stableOffset();
+      }
       for (SegmentRecord segment : partition.chain().subList(0, partition.chain().size() - 1)) {
         if (!(segment.state() instanceof SegmentState.Sealed sealed) || !take(segment, sealed)) {
           break;
@@ -163,6 +172,10 @@ public record PassScope(
         return false;
       }
       boolean isDirty = sealed.endOffset() > state.cleanOffset();
+      if (topic.isTiered()
+          && (sealed.remote() == null || (isDirty && sealed.endOffset() > uploadedStableOffset))) {
+        return false;
+      }
       if (isDirty && !isStable(sealed.endOffset())) {
         return false;
       }

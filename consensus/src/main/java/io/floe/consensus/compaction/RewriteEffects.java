@@ -14,8 +14,8 @@ public interface RewriteEffects {
   /// [RewriteEvent.Written] or [RewriteEvent.WorkFailed].
   void write(PendingRewrite rewrite);
 
-  /// Read the output back and compare it with what it should hold, then answer with
-  /// [RewriteEvent.Verified] or [RewriteEvent.WorkFailed].
+  /// Read the output back and compare it with what it should hold, upload it if the topic is
+  /// tiered, then answer with [RewriteEvent.Verified] or [RewriteEvent.WorkFailed].
   void verify(SegmentId output);
 
   /// Send a request, which may get lost.

@@ -2,6 +2,7 @@ package io.floe.consensus.compaction;
 
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.model.SegmentId;
+import io.floe.model.metadata.RemoteSegment;
 import org.jspecify.annotations.Nullable;
 
 /// What a [RewriteOwner] is told.
@@ -16,7 +17,13 @@ public sealed interface RewriteEvent extends PassEvent {
 
   record Written(SegmentId output, long digest, long sizeBytes) implements RewriteEvent {}
 
-  record Verified(SegmentId output) implements RewriteEvent {}
+  /// @param object the output's, if the topic is tiered
+  record Verified(SegmentId output, RemoteSegment.@Nullable Uploaded object)
+      implements RewriteEvent {
+    public Verified(SegmentId output) {
+      this(output, null);
+    }
+  }
 
   /// The output could not be written, or is not what it should be.
   record WorkFailed(SegmentId output, String problem) implements RewriteEvent {}

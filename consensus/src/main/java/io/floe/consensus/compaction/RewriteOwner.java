@@ -9,6 +9,7 @@ import io.floe.model.SegmentId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.PendingRewrite;
+import io.floe.model.metadata.RemoteSegment;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
@@ -51,7 +52,11 @@ public final class RewriteOwner {
 
   /// Makes the command that swaps the output in.
   interface Commits {
-    MetadataCommand of(CopyRequest output, List<ReplicaId> holders, CompactionContext context);
+    MetadataCommand of(
+        CopyRequest output,
+        RemoteSegment.@Nullable Uploaded object,
+        List<ReplicaId> holders,
+        CompactionContext context);
   }
 
   private static final class Target {
@@ -72,6 +77,7 @@ public final class RewriteOwner {
   private State state = State.BEGINNING;
   private @Nullable PendingRewrite pending;
   private @Nullable CopyRequest written;
+  private RemoteSegment.@Nullable Uploaded object;
   private long requestedNanos;
   private String cause = "";
   private boolean isFailure;
@@ -133,7 +139,7 @@ public final class RewriteOwner {
     }
     switch (event) {
       case RewriteEvent.Written done -> onWritten(done, effects);
-      case RewriteEvent.Verified done -> onVerified(done.output(), context);
+      case RewriteEvent.Verified done -> onVerified(done, context);
       case RewriteEvent.WorkFailed failed -> {
         if (isOutput(failed.output())) {
           abandon(failed.problem(), true, context, effects);
@@ -210,8 +216,9 @@ public final class RewriteOwner {
     }
   }
 
-  private void onVerified(SegmentId output, CompactionContext context) {
-    if (state == State.VERIFYING && isOutput(output)) {
+  private void onVerified(RewriteEvent.Verified done, CompactionContext context) {
+    if (state == State.VERIFYING && isOutput(done.output())) {
+      object = done.object();
       for (ReplicaId replica : Objects.requireNonNull(pending).targets()) {
         Target target = new Target();
         target.isHolder = replica.node().equals(begin.owner().node());
@@ -264,7 +271,7 @@ public final class RewriteOwner {
       }
     } else if (holders.size() >= quorum) {
       state = State.COMMITTING;
-      proposals.propose(commits.of(output, holders, context), context.nowNanos(), effects);
+      proposals.propose(commits.of(output, object, holders, context), context.nowNanos(), effects);
     } else {
       String problem =
           "only "

@@ -244,13 +244,16 @@ public final class Doctor {
   }
 
   private void sealed(TopicRecord topic, PartitionId id, SegmentState.Sealed sealed) {
+    if (sealed.remote() != null && !sealed.hasIntactObject()) {
+      damagedObject(id, sealed.isEvicted());
+    }
     int good = livenessView.goodOf(sealed.replicas());
-    if (good <= 1) {
+    if (good <= 1 && !sealed.hasIntactObject()) {
       sealed.replicas().stream()
           .filter(livenessView::isGood)
           .forEach(r -> safeToStop.remove(r.node()));
     }
-    if (good == 0) {
+    if (good == 0 && !sealed.hasIntactObject() && !sealed.isEvicted()) {
       List<NodeId> down = notLive(sealed.replicas());
       if (down.isEmpty()) {
         found(
@@ -282,6 +285,24 @@ public final class Doctor {
           "reads of that range fail; later records are still served. Check the node's disk before it stores more");
     }
     oneRack(topic, id, sealed.replicas());
+  }
+
+  private void damagedObject(PartitionId id, boolean isEvicted) {
+    if (isEvicted) {
+      found(
+          Finding.Kind.DATA_DAMAGED,
+          id,
+          List.of(),
+          "the object of an evicted segment is missing or corrupt",
+          "reads of its records fail. 'floe tiering verify' names the object, and clears this finding once you have put it back");
+    } else {
+      found(
+          Finding.Kind.OBJECT_DAMAGED,
+          id,
+          List.of(),
+          "the object of a segment that still has replicas is missing or corrupt",
+          "wait: the leader uploads it again. Check that the bucket has no expiry rule");
+    }
   }
 
   private void underReplicated(PartitionId id, Collection<ReplicaId> replicas, String which) {

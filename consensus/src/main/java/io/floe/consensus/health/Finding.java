@@ -55,6 +55,8 @@ public record Finding(
     NODE_SILENT(Severity.WARN),
     /// Segments have fewer replicas than the replication factor.
     UNDER_REPLICATED(Severity.WARN),
+    /// A segment's object is missing or corrupt, and its replicas are not evicted yet.
+    OBJECT_DAMAGED(Severity.WARN),
     /// Records are acknowledged by fewer replicas than the topic's `min.insync.replicas`.
     QUORUM_BELOW_MIN_INSYNC(Severity.WARN),
     /// A replica of an open segment lags behind its writer.

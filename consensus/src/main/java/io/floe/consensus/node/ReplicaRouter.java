@@ -1,6 +1,7 @@
 package io.floe.consensus.node;
 
 import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.consensus.metadata.core.TieringEvent;
 import io.floe.consensus.replication.core.replica.ReplicaDisposition;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
 import io.floe.consensus.replication.core.replica.SegmentKnowledge;
@@ -228,6 +229,7 @@ public final class ReplicaRouter {
         case MetadataEvent.SegmentsGivenUp given -> onGivenUp(given);
         case MetadataEvent.RewriteCancelled cancelled -> onCancelled(cancelled.rewrite());
         case MetadataEvent.RewriteCommitted committed -> onCommitted(committed);
+        case TieringEvent.Evicted evicted -> remove(evicted.segment());
         default -> {}
       }
     }

@@ -35,6 +35,7 @@ public final class LostSegments {
     for (SegmentRecord segment : partition.chain()) {
       SegmentState.Sealed lost =
           segment.state() instanceof SegmentState.Sealed sealed
+                  && sealed.isLostWithReplicas()
                   && sealed.replicas().stream()
                       .allMatch(replica -> isLost(livenessView, replica, nodes))
               ? sealed

@@ -75,7 +75,7 @@ final class LostStore {
     List<ReplicaId> holders = segment.replicas();
     int needed = holders.size() - segment.ackQuorum() + 1;
     if (segment.state() instanceof SegmentState.Sealed sealed) {
-      holders = sealed.replicas();
+      holders = sealed.hasIntactObject() ? List.of() : sealed.replicas();
       needed = 1;
     }
     if (!holders.contains(store)) {

@@ -142,6 +142,9 @@ final class RepairPlanner {
       ReplicaAssignment assignment,
       SegmentRecord segment,
       SegmentState.Sealed sealed) {
+    if (sealed.isEvicted()) {
+      return;
+    }
     SegmentRedundancy redundancy = SegmentRedundancy.achievable(metadata, topic);
     List<ReplicaId> staying = staying(sealed.replicas());
     boolean isSufficient = redundancy.isSufficient(sealed, staying::contains);

@@ -123,6 +123,7 @@ public final class RecoveryPlanner {
       draft.featureLevel = FeatureLevel.COMPACTION;
     }
     draft.clusterId = ClusterId.successor(surviving.clusterId(), input.nonce());
+    draft.tiering = surviving.tiering().inheritedFrom(surviving.clusterId());
     draft.version++;
     MetadataState state = draft.done();
     MetadataInvariants.checkState(state);
@@ -250,6 +251,11 @@ public final class RecoveryPlanner {
         "Committed consumer offsets are records of the internal topic. Where they are lost, a"
             + " group resumes from an earlier commit or by auto.offset.reset.");
     warnings.addAll(compactionWarnings(state));
+    if (!state.tiering().ancestors().isEmpty()) {
+      warnings.add(
+          "Segments in the object store are kept as the surviving entry lists them, without a check."
+              + " Give --config so that a later restore point is used, and run 'floe tiering verify' afterwards.");
+    }
     if (!state.security().equals(SecurityState.EMPTY)) {
       warnings.add(
           "Users, passwords, ACLs and quotas are those of the surviving entry. Deleted users,"

@@ -38,11 +38,12 @@ import org.pcollections.TreePVector;
 
 /// The segments of one partition that survive, and the holes between them.
 ///
-/// A segment is kept only if a survivor holds it, whether or not the metadata lists it, and whether
-/// or not it continues the one before it. Its end is that of a footer if there is one. Otherwise it
-/// is the end of the longest replica, cut where a later segment begins: a seal has dropped the rest
-/// and given its offsets to other records. If the survivors know neither that seal nor its
-/// successor, such a tail cannot be recognized, so the report calls the records unconfirmed.
+/// A segment is kept only if a survivor holds it or it has an object ([RemoteChain]), whether or
+/// not the metadata lists it, and whether or not it continues the one before it. Its end is that of
+/// a footer if there is one. Otherwise it is the end of the longest replica, cut where a later
+/// segment begins: a seal has dropped the rest and given its offsets to other records. If the
+/// survivors know neither that seal nor its successor, such a tail cannot be recognized, so the
+/// report calls the records unconfirmed.
 ///
 /// Where compaction has left several segments for the same offsets, [ChainCover] chooses.
 final class SurvivingChain {
@@ -95,23 +96,38 @@ final class SurvivingChain {
     if (listed != null) {
       listed.chain().forEach(this::note);
     }
-    replicas.forEach(this::note);
+    RemoteChain remote = new RemoteChain(listed, replicas);
+    for (Held held : replicas) {
+      if (remote.replaces(held)) {
+        quarantine(held, Cause.IN_OBJECT_STORE, held.replica.baseOffset());
+      } else {
+        note(held);
+      }
+    }
     List<SegmentRecord> found = new ArrayList<>();
     // From the last segment back, so that each one knows where the later ones begin.
     long laterBase = Long.MAX_VALUE;
     for (Map.Entry<SegmentId, Long> segment : bases.descendingMap().entrySet()) {
-      List<Held> held = bySegment.get(segment.getKey());
-      if (held != null && !held.getFirst().replica.isRewritten()) {
+      List<Held> same = bySegment.get(segment.getKey());
+      if (same != null && !same.getFirst().replica.isRewritten()) {
         Long bound = rewriteBounds.higher(segment.getValue());
-        addIfUsable(held, bound == null ? laterBase : Math.min(laterBase, bound), found);
+        addIfUsable(same, bound == null ? laterBase : Math.min(laterBase, bound), found);
       }
       laterBase = Math.min(laterBase, segment.getValue());
       knownEnd = Math.max(knownEnd, segment.getValue());
     }
     Collections.reverse(found);
     shareWriterWithinEpochs(found);
-    kept = rewriteBounds.isEmpty() ? found : withRewrites(found, nextSegmentId);
-    kept.forEach(this::reportKept);
+    List<SegmentRecord> held = rewriteBounds.isEmpty() ? found : withRewrites(found, nextSegmentId);
+    held.forEach(this::reportKept);
+    kept = remote.mergedWith(held);
+    shareWriterWithinEpochs(kept);
+    for (SegmentRecord segment : kept) {
+      if (segment.isEvicted()
+          && (segment.sealed().damaged() || !segment.sealed().hasIntactObject())) {
+        doubt(Risk.DAMAGED, segment.baseOffset(), endOf(segment));
+      }
+    }
     reportStale();
     knownEnd = Math.max(knownEnd, Math.max(logStart, kept.isEmpty() ? 0 : endOf(kept.getLast())));
   }
@@ -243,7 +259,7 @@ final class SurvivingChain {
   }
 
   private boolean isListed(SegmentRecord segment) {
-    return listedAs(replicasOf(segment).getFirst().replica) != null;
+    return segment.isEvicted() || listedAs(replicasOf(segment).getFirst().replica) != null;
   }
 
   /// The metadata's record of a segment. An uncommitted entry may have given the id to another one.
@@ -302,12 +318,17 @@ final class SurvivingChain {
   }
 
   /// One epoch has one writer, and the writer of a segment that was not listed is only a guess.
-  private static void shareWriterWithinEpochs(List<SegmentRecord> originals) {
-    for (int i = 1; i < originals.size(); i++) {
-      SegmentRecord before = originals.get(i - 1);
-      SegmentRecord segment = originals.get(i);
-      if (before.epoch() == segment.epoch() && !before.writer().equals(segment.writer())) {
-        originals.set(
+  private static void shareWriterWithinEpochs(List<SegmentRecord> chain) {
+    SegmentRecord before = null;
+    for (int i = 0; i < chain.size(); i++) {
+      SegmentRecord segment = chain.get(i);
+      if (segment.isRewritten() || segment.isArchive()) {
+        continue;
+      }
+      if (before != null
+          && before.epoch() == segment.epoch()
+          && !before.writer().equals(segment.writer())) {
+        chain.set(
             i,
             new SegmentRecord(
                 segment.id(),
@@ -318,6 +339,7 @@ final class SurvivingChain {
                 before.ackQuorum(),
                 segment.state()));
       }
+      before = chain.get(i);
     }
   }
 
@@ -374,7 +396,10 @@ final class SurvivingChain {
     List<ForcedGap> earlier = listed == null ? List.of() : listed.gaps();
     List<ForcedGap> gaps = new ArrayList<>();
     earlier.stream()
-        .filter(gap -> gap.toOffset() <= Math.min(logStart, first.baseOffset()))
+        .filter(
+            gap ->
+                gap.toOffset()
+                    <= (first.isArchive() ? endOf(first) : Math.min(logStart, first.baseOffset())))
         .forEach(gaps::add);
     for (Hole hole : holes(open.baseOffset())) {
       SegmentId before = segmentBefore(hole, first);
@@ -439,6 +464,13 @@ final class SurvivingChain {
     ranges.add(new Range(Risk.UNKNOWN, knownEnd, nextOffset));
     long records =
         kept.stream().mapToLong(each -> endOf(each) - Math.max(logStart, each.baseOffset())).sum();
+    if (listed != null && !kept.isEmpty() && kept.getFirst().isArchive()) {
+      for (ForcedGap gap : listed.gaps()) {
+        if (gap.toOffset() <= endOf(kept.getFirst())) {
+          records -= Math.max(0, gap.toOffset() - Math.max(logStart, gap.fromOffset()));
+        }
+      }
+    }
     return new RecoveryReport.Partition(topic.name(), id, logStart, records, nextOffset, ranges);
   }
 }

@@ -155,6 +155,9 @@ public record RetentionPlan(
     }
 
     private boolean isExpired(SegmentRecord segment) {
+      if (segment.isArchive()) {
+        return false; // Its segments are judged one by one, once the host has loaded their page.
+      }
       RecordAges ages = segment.rewritten();
       if (ages != null) {
         return policy.isTooOld(ages.newestMillis(), nowMillis);
@@ -171,11 +174,9 @@ public record RetentionPlan(
       return newest.isPresent() && policy.isTooOld(newest.getAsLong(), nowMillis);
     }
 
-    /// A plausible timestamp wins over the write time, so a node whose clock was behind when it
-    /// wrote the segment does not delete it early.
     private boolean looksExpired(long maxTimestamp, long writtenMillis) {
-      boolean isPlausible = RetentionPolicy.isPlausible(maxTimestamp, nowMillis);
-      return policy.isTooOld(isPlausible ? maxTimestamp : writtenMillis, nowMillis);
+      return policy.isTooOld(
+          new SegmentStatus(0, maxTimestamp, writtenMillis).newestMillis(nowMillis), nowMillis);
     }
 
     private Why rollReason() {

@@ -33,7 +33,7 @@ public record RetentionPolicy(boolean isDeleting, long keptMillis, long keptByte
     return timestamp >= 0 && timestamp - RetentionPlan.CLOCK_SKEW_MILLIS <= nowMillis;
   }
 
-  boolean isBySize() {
+  public boolean isBySize() {
     return isDeleting && keptBytes != FOR_EVER;
   }
 }

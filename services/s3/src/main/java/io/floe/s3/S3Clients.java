@@ -1,5 +1,6 @@
 package io.floe.s3;
 
+import io.floe.storage.objects.S3Settings;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

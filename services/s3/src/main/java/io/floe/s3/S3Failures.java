@@ -2,6 +2,7 @@ package io.floe.s3;
 
 import io.floe.storage.objects.ObjectStoreException;
 import io.floe.storage.objects.ObjectStoreException.Kind;
+import io.floe.storage.objects.S3Settings;
 import java.util.Objects;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;

@@ -4,6 +4,7 @@ import io.floe.storage.objects.ObjectBody;
 import io.floe.storage.objects.ObjectKeys;
 import io.floe.storage.objects.ObjectStore;
 import io.floe.storage.objects.ObjectStoreException;
+import io.floe.storage.objects.S3Settings;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

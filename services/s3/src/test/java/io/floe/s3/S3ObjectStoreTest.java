@@ -8,6 +8,7 @@ import io.floe.actors.node.FreePorts;
 import io.floe.storage.objects.ObjectBody;
 import io.floe.storage.objects.ObjectStore;
 import io.floe.storage.objects.ObjectStoreException.Kind;
+import io.floe.storage.objects.S3Settings;
 import io.floe.testsupport.objects.FaultProxy;
 import io.floe.testsupport.objects.ObjectStoreContract;
 import io.floe.testsupport.objects.SeaweedServer;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.sun.net.httpserver.HttpServer;
 import io.floe.storage.objects.ObjectStoreException;
 import io.floe.storage.objects.ObjectStoreException.Kind;
+import io.floe.storage.objects.S3Settings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -3,6 +3,7 @@ package io.floe.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.floe.storage.objects.S3Settings;
 import java.net.URI;
 import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;

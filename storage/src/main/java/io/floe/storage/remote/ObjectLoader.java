@@ -57,7 +57,7 @@ final class ObjectLoader {
         List.of(entry),
         () -> {
           byte[] bytes = new byte[object.footerBytes()];
-          get(object, object.dataBytes(), List.of(ByteBuffer.wrap(bytes)));
+          get(store, object, object.dataBytes(), List.of(ByteBuffer.wrap(bytes)));
           try {
             entry.footer = ObjectFooter.decode(object, bytes);
           } catch (StoreException e) {
@@ -74,6 +74,7 @@ final class ObjectLoader {
         run,
         () ->
             get(
+                store,
                 footer.object,
                 footer.block(run.getFirst().key.block()).position(),
                 run.stream().map(Entry::allocate).toList()),
@@ -117,14 +118,14 @@ final class ObjectLoader {
     }
   }
 
-  private void get(SegmentObject object, long position, List<ByteBuffer> targets)
+  static void get(ObjectStore store, SegmentObject object, long position, List<ByteBuffer> targets)
       throws StoreException {
     try {
       store.get(object.key().toString(), position, targets);
     } catch (ObjectStoreException e) {
       String message = String.valueOf(e.getMessage());
       if (e.kind() == ObjectStoreException.Kind.NOT_FOUND) {
-        requireMarker(object.key().clusterId());
+        requireMarker(store, object.key().clusterId());
       } else if (e.kind() != ObjectStoreException.Kind.TOO_SHORT) {
         throw new StoreException(StoreException.Category.IO, message, e);
       }
@@ -134,7 +135,7 @@ final class ObjectLoader {
   }
 
   /// An object is lost only if it is missing from the right store.
-  private void requireMarker(String clusterId) throws StoreException {
+  private static void requireMarker(ObjectStore store, String clusterId) throws StoreException {
     try {
       store.get(ObjectKey.marker(clusterId), 0, List.of(ByteBuffer.allocate(1)));
     } catch (ObjectStoreException e) {

@@ -1,6 +1,8 @@
 package io.floe.storage.remote;
 
 import io.floe.model.ObjectKey;
+import io.floe.model.metadata.RemoteSegment;
+import io.floe.model.metadata.SegmentRecord;
 
 /// An uploaded segment. The object has the segment's batches, and then a [SegmentFooter] whose
 /// index has one entry for each *block*: whole batches of up to [#BLOCK_BYTES], or one larger
@@ -28,4 +30,19 @@ public record SegmentObject(
     long dataBytes,
     int footerBytes) {
   static final int BLOCK_BYTES = 1 << 20;
+
+  /// The object that the metadata lists for a segment.
+  public static SegmentObject of(SegmentRecord segment) {
+    if (!(segment.remote() instanceof RemoteSegment.Uploaded object)) {
+      throw new IllegalArgumentException("segment " + segment.id() + " has no object of its own");
+    }
+    return new SegmentObject(
+        object.key(),
+        segment.baseOffset(),
+        segment.sealed().endOffset(),
+        object.digest(),
+        object.maxTimestamp(),
+        object.sizeBytes(),
+        object.footerBytes());
+  }
 }

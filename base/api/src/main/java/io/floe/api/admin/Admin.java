@@ -32,6 +32,9 @@ public interface Admin {
   /// The state of log compaction, and passes on request.
   CompactionAdmin compaction();
 
+  /// The object store: its state, its verification, and the pins of restored clusters.
+  TieringAdmin tiering();
+
   // Topics
 
   /// Creates a topic, and completes when the live nodes know it. Only [Caller#NODE] may create an

@@ -56,6 +56,11 @@ public record TopicSegments(
       return state instanceof State.Sealed;
     }
 
+    /// Whether only the object store has it.
+    public boolean isEvicted() {
+      return isSealed() && replicas.isEmpty();
+    }
+
     /// The replicas that can answer now.
     public List<Replica> live() {
       return replicas.stream().filter(replica -> replica.status() == Replica.Status.LIVE).toList();
@@ -75,7 +80,8 @@ public record TopicSegments(
     /// replica remains; an open one when too few remain for its recovery quorum.
     public boolean isLostWith(Set<NodeId> nodes) {
       return isSealed()
-          ? live().isEmpty()
+          ? !isEvicted()
+              && live().isEmpty()
               && missing().stream()
                   .allMatch(
                       each -> each.status() == Replica.Status.LOST || nodes.contains(each.node()))

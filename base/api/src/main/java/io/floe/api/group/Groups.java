@@ -76,6 +76,12 @@ public interface Groups {
   /// at once and joins anew with epoch 0. What it had not committed may be read again by others.
   CompletionStage<Membership> heartbeat(Caller caller, GroupHeartbeat heartbeat);
 
+  /// The committed offsets in a partition of the offsets topic, as an `OffsetsExport`. Fails unless
+  /// this process is its coordinator. Only the node itself calls this, for a restore point.
+  default CompletionStage<byte[]> exportOffsets(int partition) {
+    return NoGroups.refused();
+  }
+
   /// The administration of this node's groups. Null unless a coordinator runs in this process.
   default @Nullable GroupAdmin admin() {
     return null;

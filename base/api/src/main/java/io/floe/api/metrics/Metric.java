@@ -42,6 +42,24 @@ public enum Metric {
   COMPACTION_WRITTEN_BYTES_TOTAL(Type.COUNTER, "Bytes of the segments that passes wrote."),
   COMPACTION_RECLAIMED_BYTES_TOTAL(Type.COUNTER, "Bytes by which passes shrank one replica."),
 
+  // Tiered storage
+  TIERING_STORE_UP(Type.GAUGE, "1 if this node's last check of the object store passed, else 0."),
+  TIERING_REQUESTS_TOTAL(
+      Type.COUNTER,
+      "Calls to the object store, without retries and further pages.",
+      "operation",
+      "result"),
+  TIERING_UPLOADED_BYTES_TOTAL(Type.COUNTER, "Bytes that this node put into the object store."),
+  TIERING_DOWNLOADED_BYTES_TOTAL(Type.COUNTER, "Bytes that this node read from the object store."),
+  TIERING_BACKLOG_SEGMENTS(Type.GAUGE, "Sealed segments that this node has yet to upload."),
+  TIERING_EVICTED_SEGMENTS_TOTAL(Type.COUNTER, "Segments whose eviction this node proposed."),
+  TIERING_SWEPT_OBJECTS_TOTAL(Type.COUNTER, "Objects that this node's sweeps deleted."),
+  TIERING_CACHE_BYTES(Type.GAUGE, "Memory in use for reads from the object store."),
+  RESTORE_POINT_TIMESTAMP_SECONDS(
+      Type.GAUGE, "The time of the newest restore point, in seconds since the epoch."),
+  RESTORE_POINT_BEHIND_PARTITIONS(
+      Type.GAUGE, "Partitions whose recent records or offsets the newest restore point lacks."),
+
   // Transactions in partitions
   PARTITION_OPEN_TRANSACTIONS(
       Type.GAUGE, "Open transactions, summed over the partitions that this node leads."),

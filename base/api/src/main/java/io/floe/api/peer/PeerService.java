@@ -37,7 +37,10 @@ public enum PeerService {
   /// A node says that it is stopping, and should get no partition. Both messages are empty.
   STOPPING(21, true),
   /// A node asks a segment's writer to roll it, because its replica must leave a disk.
-  ROLL(22, true);
+  ROLL(22, true),
+
+  /// The writer of a restore point asks leaders for their ends, for rolls and for group offsets.
+  TIERING(23, false);
 
   private final int code;
   private final boolean isUrgent;

@@ -103,6 +103,11 @@ public final class BrokerSettingRules {
           ? name + ": " + problem
           : name + problem.substring(topicName.length());
     }
+    if (synonym.config().equals(TopicConfigs.REMOTE_STORAGE_ENABLE)
+        && rules.normalized(topicName, converted).equals("true")) {
+      // Removing such a default would have to delete the evicted records of all topics.
+      return name + "=true cannot be a default: set it for each topic";
+    }
     // Kafka refuses this too. Elsewhere 0 often means no limit.
     return synonym.config().equals(TopicConfigs.RETENTION_MS)
             && rules.normalized(topicName, converted).equals("0")

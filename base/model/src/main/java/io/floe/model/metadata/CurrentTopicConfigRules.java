@@ -11,10 +11,14 @@ import org.jspecify.annotations.Nullable;
 /// Kafka parses them. A value is refused if accepting it would promise something that Floe does not
 /// do.
 final class CurrentTopicConfigRules extends TopicConfigRules {
-  static final TopicConfigRules INSTANCE = new CurrentTopicConfigRules(false);
+  static final TopicConfigRules INSTANCE = new CurrentTopicConfigRules(FeatureLevel.TOPIC_SETTINGS);
 
   /// From [FeatureLevel#COMPACTION] on.
-  static final TopicConfigRules WITH_COMPACTION = new CurrentTopicConfigRules(true);
+  static final TopicConfigRules WITH_COMPACTION =
+      new CurrentTopicConfigRules(FeatureLevel.COMPACTION);
+
+  /// From [FeatureLevel#TIERING] on.
+  static final TopicConfigRules WITH_TIERING = new CurrentTopicConfigRules(FeatureLevel.TIERING);
 
   static final List<TopicConfig> REMOVED_IN_KAFKA_4 =
       List.of(
@@ -30,15 +34,20 @@ final class CurrentTopicConfigRules extends TopicConfigRules {
       Pattern.compile("[0-9]{1,2}(\\.[0-9]{1,2}){1,3}(-IV[0-9])?");
 
   private final boolean checksCompactionLags;
+  private final boolean hasTiering;
 
-  private CurrentTopicConfigRules(boolean checksCompactionLags) {
+  private CurrentTopicConfigRules(FeatureLevel level) {
     super(Stream.concat(TopicConfigs.ALL.stream(), IgnoredTopicConfigs.ALL.stream()).toList());
-    this.checksCompactionLags = checksCompactionLags;
+    checksCompactionLags = level.isAtLeast(FeatureLevel.COMPACTION);
+    hasTiering = level.isAtLeast(FeatureLevel.TIERING);
   }
 
   @Override
   public @Nullable String combinationProblem(TopicRecord topic) {
     String problem = super.combinationProblem(topic);
+    if (problem == null && hasTiering) {
+      problem = TieringConfigRules.problem(topic);
+    }
     long minLag = topic.number(TopicConfigs.MIN_COMPACTION_LAG_MS);
     long maxLag = topic.number(TopicConfigs.MAX_COMPACTION_LAG_MS);
     return problem == null && checksCompactionLags && maxLag < minLag
@@ -95,11 +104,11 @@ final class CurrentTopicConfigRules extends TopicConfigRules {
         : setting(config, list) + " is neither * nor a list of PARTITION:NODE";
   }
 
-  private static @Nullable String excludedValueProblem(TopicConfig config, String value) {
+  private @Nullable String excludedValueProblem(TopicConfig config, String value) {
     if (config.equals(TopicConfigs.COMPRESSION_GZIP_LEVEL) && value.equals("0")) {
       return setting(config, value) + " is neither -1 nor between 1 and 9";
     }
-    if (config.equals(TopicConfigs.REMOTE_STORAGE_ENABLE) && value.equals("true")) {
+    if (!hasTiering && config.equals(TopicConfigs.REMOTE_STORAGE_ENABLE) && value.equals("true")) {
       return setting(config, value)
           + " is not supported: Floe has no tiered storage, so local disks would have to hold"
           + " everything that retention.ms and retention.bytes keep";

@@ -45,10 +45,15 @@ public enum FeatureLevel {
       "A damaged replica no longer blocks a partition that has no spare node.",
       "Small replication messages to the same node are sent together.",
       "The store's journal is a write-ahead log, and store.meta has format version 2.",
-      "Replication can be throttled, and a quota can limit request time.");
+      "Replication can be throttled, and a quota can limit request time."),
+
+  TIERING(
+      7,
+      "The metadata log and its snapshots use format version 11.",
+      "Topics accept remote.storage.enable=true, and nodes with floe.tiering.url write restore points.");
 
   /// The highest level that this release supports.
-  public static final FeatureLevel HIGHEST = CLUSTER_SETTINGS;
+  public static final FeatureLevel HIGHEST = TIERING;
 
   private final int number;
 

@@ -14,7 +14,6 @@ final class IgnoredTopicConfigs {
 
   private static final String SYNCS = "floe.durability controls syncs.";
   private static final String INDEX = "the index of a segment needs no tuning.";
-  private static final String TIERED = "it applies only to tiered storage.";
   private static final String FORMAT = "batches are always stored and served in format v2.";
 
   static final TopicConfig MESSAGE_DOWNCONVERSION_ENABLE =
@@ -29,13 +28,9 @@ final class IgnoredTopicConfigs {
           atLeast("flush.messages", LONG, Long.MAX_VALUE, 1, SYNCS),
           atLeast("flush.ms", LONG, Long.MAX_VALUE, 0, SYNCS),
           atLeast("index.interval.bytes", INT, 4_096, 0, INDEX),
-          atLeast("local.retention.bytes", LONG, -2, -2, TIERED),
-          atLeast("local.retention.ms", LONG, -2, -2, TIERED),
           MESSAGE_DOWNCONVERSION_ENABLE,
           MESSAGE_FORMAT_VERSION,
           TopicConfig.flag("preallocate", false, NO_EFFECT + "the node allocates space as needed."),
-          TopicConfig.flag("remote.log.copy.disable", false, NO_EFFECT + TIERED),
-          TopicConfig.flag("remote.log.delete.on.disable", false, NO_EFFECT + TIERED),
           atLeast("segment.index.bytes", INT, 10 << 20, 4, INDEX),
           atLeast("segment.jitter.ms", LONG, 0, 0, "segments roll at segment.ms without jitter."));
 

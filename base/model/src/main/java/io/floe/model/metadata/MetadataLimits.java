@@ -31,6 +31,11 @@ public final class MetadataLimits {
   /// Producer tables of one trim, together: with the items it must fit one entry of the log.
   public static final int TRIM_TABLE_BYTES_MAX = 64 << 10;
 
+  /// Items of one command about uploads, evictions or damaged objects.
+  public static final int TIERING_ITEMS_MAX = 500;
+
+  public static final int RESTORE_POINTS_MAX = 1_000;
+
   public static final int PRODUCER_ID_BLOCK_MAX = 100_000;
 
   /// Characters of one topic setting's value.

@@ -37,6 +37,7 @@ public final class MetadataState {
   private final PSortedMap<String, PSortedMap<String, String>> groupConfigs;
 
   private final SecurityState security;
+  private final TieringState tiering;
   private final BrokerSettings brokerSettings;
   private final PSortedMap<String, String> topicDefaults;
   private final long nextSegmentId;
@@ -58,6 +59,7 @@ public final class MetadataState {
     collisionForms = draft.collisionForms;
     groupConfigs = draft.groupConfigs;
     security = draft.security;
+    tiering = draft.tiering;
     brokerSettings = draft.brokerSettings;
     topicDefaults = draft.topicDefaults;
     nextSegmentId = draft.nextSegmentId;
@@ -129,6 +131,10 @@ public final class MetadataState {
   /// Users, ACLs and quotas.
   public SecurityState security() {
     return security;
+  }
+
+  public TieringState tiering() {
+    return tiering;
   }
 
   public BrokerSettings brokerSettings() {
@@ -216,6 +222,7 @@ public final class MetadataState {
     public int nextEpoch = 1;
     public long nextProducerId;
     public SecurityState security = SecurityState.EMPTY;
+    public TieringState tiering = TieringState.NONE;
     private BrokerSettings brokerSettings = BrokerSettings.EMPTY;
     private PSortedMap<String, String> topicDefaults = TreePMap.empty();
     private PSortedMap<String, TopicRecord> topicsByName = TreePMap.empty();
@@ -239,6 +246,7 @@ public final class MetadataState {
       collisionForms = state.collisionForms;
       groupConfigs = state.groupConfigs;
       security = state.security;
+      tiering = state.tiering;
       brokerSettings = state.brokerSettings;
       topicDefaults = state.topicDefaults;
       nextSegmentId = state.nextSegmentId;

@@ -100,12 +100,31 @@ public record PartitionRecord(
     return -1;
   }
 
+  /// Whether a read from an offset begins in an evicted segment. O(log n).
+  public boolean isEvictedAt(long offset) {
+    int low = 0;
+    int high = chain.size() - 1;
+    while (low < high) {
+      int middle = (low + high + 1) >>> 1;
+      if (chain.get(middle).baseOffset() <= offset) {
+        low = middle;
+      } else {
+        high = middle - 1;
+      }
+    }
+    SegmentRecord segment = chain.get(low);
+    return (segment.isSealed() && offset >= segment.sealed().endOffset()
+            ? chain.get(low + 1)
+            : segment)
+        .isEvicted();
+  }
+
   /// Where the log goes on from an offset at which a segment ends: the offset itself, or the end of
   /// the gap that an operator forced there.
   public long afterGaps(long endOffset) {
     long offset = endOffset;
     for (ForcedGap gap : gaps) {
-      if (gap.fromOffset() == offset) {
+      if (gap.fromOffset() <= offset && offset < gap.toOffset()) {
         offset = gap.toOffset();
       }
     }

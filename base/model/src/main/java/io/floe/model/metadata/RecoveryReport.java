@@ -107,6 +107,8 @@ public record RecoveryReport(
     /// Another survivor has a longer or undamaged replica.
     INCOMPLETE,
     /// Its footer, its descriptor or all its records cannot be read.
-    UNREADABLE
+    UNREADABLE,
+    /// The object store has its offsets.
+    IN_OBJECT_STORE
   }
 }

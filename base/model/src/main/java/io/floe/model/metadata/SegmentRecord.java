@@ -68,6 +68,26 @@ public record SegmentRecord(
     return state instanceof SegmentState.Sealed sealed ? sealed.replicas() : replicas;
   }
 
+  /// Errors: `ClassCastException` unless it is sealed.
+  public SegmentState.Sealed sealed() {
+    return (SegmentState.Sealed) state;
+  }
+
+  /// Null unless it is in the object store.
+  public @Nullable RemoteSegment remote() {
+    return state instanceof SegmentState.Sealed sealed ? sealed.remote() : null;
+  }
+
+  public boolean isEvicted() {
+    return state instanceof SegmentState.Sealed sealed && sealed.isEvicted();
+  }
+
+  /// Whether this entry stands for many evicted segments. It then has the id of the newest and the
+  /// epoch of the oldest, and forced gaps may lie inside it.
+  public boolean isArchive() {
+    return remote() instanceof RemoteSegment.Archived;
+  }
+
   public boolean isSealed() {
     return state instanceof SegmentState.Sealed;
   }

@@ -22,6 +22,9 @@ public final class TopicConfigs {
   /// The value of [#MESSAGE_TIMESTAMP_TYPE] with which the writer sets the timestamps.
   public static final String LOG_APPEND_TIME = "LogAppendTime";
 
+  /// The value of a local retention limit with which the topic's total limit applies.
+  public static final long SAME_AS_RETENTION = -2;
+
   /// A larger [#MAX_MESSAGE_BYTES] counts as this.
   public static final int BATCH_BYTES_MAX = 16 << 20;
 
@@ -225,10 +228,43 @@ public final class TopicConfigs {
           "Milliseconds after which an open segment that holds records is sealed and the next one"
               + " opened. A value below 1000 counts as 1000.");
 
-  // Only the default of the next two describes Floe; the rules refuse the other value.
+  public static final TopicConfig LOCAL_RETENTION_BYTES =
+      TopicConfig.number(
+          "local.retention.bytes",
+          ValueType.LONG,
+          SAME_AS_RETENTION,
+          SAME_AS_RETENTION,
+          Long.MAX_VALUE,
+          "Bytes that each partition of a tiered topic keeps on the nodes' disks; -1 for no limit, and -2 for retention.bytes. A segment is evicted only after a restore point lists its object.");
+
+  public static final TopicConfig LOCAL_RETENTION_MS =
+      TopicConfig.number(
+          "local.retention.ms",
+          ValueType.LONG,
+          SAME_AS_RETENTION,
+          SAME_AS_RETENTION,
+          Long.MAX_VALUE,
+          "Milliseconds that a tiered topic keeps records on the nodes' disks; -1 for no limit, and -2 for retention.ms. The newest sealed segment stays.");
+
+  public static final TopicConfig REMOTE_LOG_COPY_DISABLE =
+      TopicConfig.flag(
+          "remote.log.copy.disable",
+          false,
+          "Stops the uploads of a tiered topic. What is in the object store stays readable.");
+
+  public static final TopicConfig REMOTE_LOG_DELETE_ON_DISABLE =
+      TopicConfig.flag(
+          "remote.log.delete.on.disable",
+          false,
+          "Allows remote.storage.enable to be set back to false, which deletes the evicted records.");
 
   public static final TopicConfig REMOTE_STORAGE_ENABLE =
-      TopicConfig.flag("remote.storage.enable", false, "Only false: Floe has no tiered storage.");
+      TopicConfig.flag(
+          "remote.storage.enable",
+          false,
+          "Uploads sealed segments to the object store at floe.tiering.url, and includes the records in restore points. Needs feature level 7.");
+
+  // Only the default describes Floe; the rules refuse the other value.
   public static final TopicConfig UNCLEAN_LEADER_ELECTION_ENABLE =
       TopicConfig.flag(
           "unclean.leader.election.enable",
@@ -258,6 +294,10 @@ public final class TopicConfigs {
           MIN_CLEANABLE_DIRTY_RATIO,
           MIN_COMPACTION_LAG_MS,
           MIN_INSYNC_REPLICAS,
+          LOCAL_RETENTION_BYTES,
+          LOCAL_RETENTION_MS,
+          REMOTE_LOG_COPY_DISABLE,
+          REMOTE_LOG_DELETE_ON_DISABLE,
           REMOTE_STORAGE_ENABLE,
           RETENTION_BYTES,
           RETENTION_MS,

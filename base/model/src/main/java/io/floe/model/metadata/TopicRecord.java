@@ -113,6 +113,16 @@ public record TopicRecord(
         && List.of(config(TopicConfigs.CLEANUP_POLICY).split(",", -1)).contains("compact");
   }
 
+  /// Whether its segments may be in the object store.
+  public boolean isTiered() {
+    return Boolean.parseBoolean(config(TopicConfigs.REMOTE_STORAGE_ENABLE));
+  }
+
+  /// Whether its sealed segments are to be uploaded.
+  public boolean isUploading() {
+    return isTiered() && !Boolean.parseBoolean(config(TopicConfigs.REMOTE_LOG_COPY_DISABLE));
+  }
+
   /// Whether a record is acknowledged when the ack quorum has written it, and synced later.
   public boolean isSyncedLater() {
     return config(TopicConfigs.FLOE_DURABILITY).equals(TopicConfigs.WRITTEN);

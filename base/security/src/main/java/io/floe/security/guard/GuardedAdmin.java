@@ -20,6 +20,7 @@ import io.floe.api.admin.Reassignment;
 import io.floe.api.admin.SecurityAdmin;
 import io.floe.api.admin.StoreUsage;
 import io.floe.api.admin.StoredReplica;
+import io.floe.api.admin.TieringAdmin;
 import io.floe.api.admin.TopicChange;
 import io.floe.api.admin.TopicSegments;
 import io.floe.api.admin.TopicSpec;
@@ -69,6 +70,11 @@ public final class GuardedAdmin implements Admin {
   @Override
   public SecurityAdmin security() {
     return new GuardedSecurityAdmin(admin.security(), guard);
+  }
+
+  @Override
+  public TieringAdmin tiering() {
+    return new GuardedTieringAdmin(admin.tiering(), guard);
   }
 
   @Override

@@ -26,7 +26,9 @@ final class Assignments {
     for (int i = partition.chain().size() - 1; i >= 0; i--) {
       SegmentRecord segment = partition.chain().get(i);
       List<NodeId> nodes = segment.holders().stream().map(ReplicaId::node).toList();
-      if (nodes.size() > topic.replicationFactor() || !nodes.containsAll(assignment.preferred())) {
+      if (!segment.isEvicted()
+          && (nodes.size() > topic.replicationFactor()
+              || !nodes.containsAll(assignment.preferred()))) {
         return partition;
       }
     }

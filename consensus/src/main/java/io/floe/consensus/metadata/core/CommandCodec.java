@@ -66,7 +66,7 @@ import java.util.List;
 ///   0         1      2
 ///   +---------+------+----------------------------------------------
 ///   | version | type | fields of the type
-///   | 1 – 10  |      |
+///   | 1 – 11  |      |
 ///   +---------+------+----------------------------------------------
 ///
 ///   type  command              fields
@@ -113,6 +113,8 @@ import java.util.List;
 ///   14    ReplaceReplica       as before, then the offer: i64 process, i32 revision
 ///   since version 10, which is feature level 6:
 ///   34–35 broker settings      see [BrokerSettingsCodec]
+///   since version 11, which is feature level 7:
+///   36–43 tiered storage       see [TieringCodec]
 ///
 ///   placing: u8 rule (2 spread), nodes to avoid; since version 7 also the assigned node lists.
 ///   Types 3 and 5 mean the first rule, by which those entries were judged; type 2 replaces any
@@ -224,6 +226,7 @@ public final class CommandCodec {
         out.u8(17).i32(c.items().size());
         c.items().forEach(item -> writeTrim(out, item));
       }
+      case TieringCommand c -> TieringCodec.writeCommand(out, c);
       case SecurityCommand c -> SecurityCodec.writeCommand(out, c);
       case CompactionCommand c -> CompactionCodec.writeCommand(out, c);
     }
@@ -233,6 +236,7 @@ public final class CommandCodec {
   /// The lowest feature level at which every node can read the command.
   public static FeatureLevel levelOf(MetadataCommand command) {
     return switch (versionOf(command)) {
+      case MetadataCodec.VERSION_11 -> FeatureLevel.TIERING;
       case MetadataCodec.VERSION_10 -> FeatureLevel.CLUSTER_SETTINGS;
       case MetadataCodec.VERSION_9 -> FeatureLevel.COMPACTION;
       case MetadataCodec.VERSION_8 -> FeatureLevel.SECURITY;
@@ -267,6 +271,9 @@ public final class CommandCodec {
               SecurityCodec.versionOf(alter.set().keySet()),
               SecurityCodec.versionOf(alter.removed()));
       case SecurityCommand _ -> MetadataCodec.VERSION_8;
+      case TieringCommand _ -> MetadataCodec.VERSION_11;
+      case MetadataCommand.CommitRewrite commit when commit.object() != null ->
+          MetadataCodec.VERSION_11;
       case CompactionCommand _ -> MetadataCodec.VERSION_9;
       case AlterBrokerSettings _, DeclareTopicDefaults _ -> MetadataCodec.VERSION_10;
       default -> MetadataCodec.VERSION_1;
@@ -390,6 +397,7 @@ public final class CommandCodec {
       case 33 -> CompactionCodec.readAdvance(in);
       case 34 -> BrokerSettingsCodec.readAlter(in);
       case 35 -> BrokerSettingsCodec.readDeclare(in);
+      case 36, 37, 38, 39, 40, 41, 42, 43 -> TieringCodec.readCommand(in, type);
       default -> throw new MalformedBytes("unknown type " + type + " of a metadata command");
     };
   }

@@ -79,6 +79,9 @@ final class CompactionCodec {
         writeReplicas(out, c.holders());
         writeAges(out, c.ages());
         writeStep(out, c.step());
+        if (c.object() != null) {
+          TieringCodec.writeWhole(out, c.object());
+        }
       }
       case CancelRewrite c -> {
         writePartition(out.u8(32), c.partition());
@@ -111,7 +114,8 @@ final class CompactionCodec {
         in.i64(),
         readReplicas(in),
         readAges(in),
-        readStep(in));
+        readStep(in),
+        in.version() < MetadataCodec.VERSION_11 ? null : TieringCodec.readUploaded(in));
   }
 
   static CancelRewrite readCancel(ByteReader in) {

@@ -68,6 +68,9 @@ final class GiveUpDecision {
 
   /// A copy that the proposer did not know of may be a good one.
   private static @Nullable Refusal problem(SegmentRecord segment, GiveUpSegments command) {
+    if (segment.isSealed() && !segment.sealed().isLostWithReplicas()) {
+      return new Refusal(CONFLICT, "segment " + segment.id() + " is in the object store");
+    }
     return segment.state() instanceof SegmentState.Sealed sealed
             && command.lost().containsAll(sealed.replicas())
         ? null

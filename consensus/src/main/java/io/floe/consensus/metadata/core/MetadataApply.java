@@ -124,6 +124,12 @@ final class MetadataApply {
         draft.nextProducerId += allocated.count();
       }
       case SecurityEvent change -> draft.security = secured(state.security(), change);
+      case TieringEvent.StateSet set -> draft.tiering = set.state();
+      case TieringEvent.OfChain change -> {
+        TopicRecord topic = topic(draft, change.partition().topic(), event);
+        PartitionRecord partition = partition(topic, change.partition(), event);
+        putPartition(draft, topic, TieringApply.apply(draft, partition, change));
+      }
       case CompactionEvent change -> {
         TopicRecord topic = topic(draft, change.partition().topic(), event);
         PartitionRecord partition = partition(topic, change.partition(), event);
@@ -428,7 +434,12 @@ final class MetadataApply {
         index,
         segment.withState(
             new SegmentState.Sealed(
-                sealed.endOffset(), sealed.digest(), after, sealed.damaged(), revision)));
+                sealed.endOffset(),
+                sealed.digest(),
+                after,
+                sealed.damaged(),
+                revision,
+                sealed.remote())));
   }
 
   /// The replicas after a change: who comes takes the place of who goes, or the last one.

@@ -63,7 +63,7 @@ import org.pcollections.TreePMap;
 ///   0         1      2
 ///   +---------+------+----------------------------------------------
 ///   | version | type | fields of the type
-///   | 1 – 10  |      |
+///   | 1 – 11  |      |
 ///   +---------+------+----------------------------------------------
 ///
 ///   type  event                   fields
@@ -103,6 +103,8 @@ import org.pcollections.TreePMap;
 ///   31–34 compaction              see [CompactionCodec]
 ///   since version 10, which is feature level 6:
 ///   35    BrokerSettingsChanged   see [BrokerSettingsCodec]
+///   since version 11, which is feature level 7:
+///   36–40 tiered storage          see [TieringCodec]
 ///
 ///   text       u16 length, UTF-8          uuid      i64 high, i64 low
 ///   partition  uuid, i32 index            replica   i32 node, i64 store incarnation
@@ -156,6 +158,9 @@ public final class MetadataCodec {
 
   /// Only for clusters at [FeatureLevel#CLUSTER_SETTINGS] or above.
   static final int VERSION_10 = 10;
+
+  /// Only for clusters at [FeatureLevel#TIERING] or above.
+  static final int VERSION_11 = 11;
 
   /// Smallest size of a stored segment record: what bounds a hostile count of them.
   static final int SEGMENT_BYTES_MIN = 8 + 4 + 8 + 4 + 8 + 2 + 2 + 1;
@@ -234,6 +239,7 @@ public final class MetadataCodec {
         writePartition(out.u8(17), e.partition());
         writeGap(out.i64(e.first().value()), e.gap());
       }
+      case TieringEvent e -> TieringCodec.writeEvent(out, e);
       case SecurityEvent e -> SecurityCodec.writeEvent(out, e);
       case CompactionEvent e -> CompactionCodec.writeEvent(out, e);
     }
@@ -256,6 +262,7 @@ public final class MetadataCodec {
       case SecurityEvent _ -> VERSION_8;
       case CompactionEvent _ -> VERSION_9;
       case BrokerSettingsChanged _ -> VERSION_10;
+      case TieringEvent _ -> VERSION_11;
       default -> VERSION_1;
     };
   }
@@ -302,9 +309,9 @@ public final class MetadataCodec {
     if (version < VERSION_1) {
       throw new MalformedBytes("metadata of format version " + version);
     }
-    if (version > VERSION_10) {
+    if (version > VERSION_11) {
       throw new MalformedBytes(
-          "metadata of format version " + version + "; this program reads versions 1 to 10",
+          "metadata of format version " + version + "; this program reads versions 1 to 11",
           UnsupportedLevel.ofFormat(version));
     }
   }
@@ -353,6 +360,7 @@ public final class MetadataCodec {
       case 34 ->
           new MetadataEvent.CleanOffsetAdvanced(readPartition(in), CompactionCodec.readState(in));
       case 35 -> new BrokerSettingsChanged(BrokerSettingsCodec.readSettings(in));
+      case 36, 37, 38, 39, 40 -> TieringCodec.readEvent(in, type);
       default -> throw new MalformedBytes("unknown type " + type + " of a metadata event");
     };
   }

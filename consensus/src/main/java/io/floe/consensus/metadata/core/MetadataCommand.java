@@ -11,6 +11,7 @@ import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.RecordAges;
+import io.floe.model.metadata.RemoteSegment;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.StoredProducers;
@@ -30,7 +31,33 @@ import org.pcollections.TreePSet;
 
 /// A proposed change of the metadata. Every command says what it expects to find, so that one that
 /// arrives twice or late is refused instead of applied to something else.
-public sealed interface MetadataCommand {
+public sealed interface MetadataCommand
+    permits MetadataCommand.FoundCluster,
+        MetadataCommand.RaiseFeatureLevel,
+        MetadataCommand.RegisterNode,
+        MetadataCommand.UnregisterNode,
+        MetadataCommand.CreateTopic,
+        MetadataCommand.DeleteTopic,
+        MetadataCommand.CreatePartitions,
+        MetadataCommand.AlterTopicConfigs,
+        MetadataCommand.AssignReplicas,
+        MetadataCommand.CancelReassignments,
+        MetadataCommand.ElectPreferredLeaders,
+        MetadataCommand.AlterGroupConfigs,
+        MetadataCommand.AlterBrokerSettings,
+        MetadataCommand.DeclareTopicDefaults,
+        MetadataCommand.SealAndOpen,
+        MetadataCommand.BeginSeal,
+        MetadataCommand.BeginSeals,
+        MetadataCommand.ReplaceReplica,
+        MetadataCommand.ForceSeal,
+        MetadataCommand.GiveUpSegments,
+        MetadataCommand.TrimPartitions,
+        MetadataCommand.SetDraining,
+        MetadataCommand.AllocateProducerIds,
+        MetadataCommand.SecurityCommand,
+        MetadataCommand.CompactionCommand,
+        TieringCommand {
 
   /// Gives the cluster its identity: the first command of a metadata log, once.
   ///
@@ -512,6 +539,7 @@ public sealed interface MetadataCommand {
   ///
   /// @param holders the targets that have synced the output with this digest. One that is no longer
   ///   registered is left out, and the rest must be [RewriteDecision#holdersRequired] or more
+  /// @param object the output's; required exactly if the topic is tiered
   record CommitRewrite(
       PartitionId partition,
       long topicVersion,
@@ -519,8 +547,21 @@ public sealed interface MetadataCommand {
       long digest,
       List<ReplicaId> holders,
       RecordAges ages,
-      CleanStep step)
+      CleanStep step,
+      RemoteSegment.@Nullable Uploaded object)
       implements CompactionCommand {
+    /// Of a topic that is not tiered.
+    public CommitRewrite(
+        PartitionId partition,
+        long topicVersion,
+        SegmentId output,
+        long digest,
+        List<ReplicaId> holders,
+        RecordAges ages,
+        CleanStep step) {
+      this(partition, topicVersion, output, digest, holders, ages, step, null);
+    }
+
     public CommitRewrite {
       holders = List.copyOf(holders);
     }

@@ -29,7 +29,30 @@ import org.pcollections.TreePMap;
 /// A change of the metadata that was decided: what is stored, replicated and applied, by every node
 /// in the same order. Holds results (assigned ids, epochs, placement), so that applying one decides
 /// nothing.
-public sealed interface MetadataEvent {
+public sealed interface MetadataEvent
+    permits MetadataEvent.ClusterFounded,
+        MetadataEvent.FeatureLevelRaised,
+        MetadataEvent.NodeRegistered,
+        MetadataEvent.NodeUnregistered,
+        MetadataEvent.TopicCreated,
+        MetadataEvent.TopicDeleted,
+        MetadataEvent.PartitionsCreated,
+        MetadataEvent.TopicConfigsAltered,
+        MetadataEvent.ReplicasAssigned,
+        MetadataEvent.GroupConfigsAltered,
+        MetadataEvent.BrokerSettingsChanged,
+        MetadataEvent.SegmentsSealedAndOpened,
+        MetadataEvent.SegmentSealingBegun,
+        MetadataEvent.SegmentSealsBegun,
+        MetadataEvent.ReplicaReplaced,
+        MetadataEvent.SegmentForceSealed,
+        MetadataEvent.SegmentsGivenUp,
+        MetadataEvent.PartitionsTrimmed,
+        MetadataEvent.NodeDrainingSet,
+        MetadataEvent.ProducerIdsAllocated,
+        MetadataEvent.SecurityEvent,
+        MetadataEvent.CompactionEvent,
+        TieringEvent {
 
   record ClusterFounded(String clusterId) implements MetadataEvent {}
 

@@ -115,7 +115,7 @@ public final class MetadataInvariants {
       if (segment.state() instanceof SegmentState.Sealed sealed) {
         check(sealed.endOffset() > segment.baseOffset(), CHAIN, segment);
         check(
-            !sealed.replicas().isEmpty()
+            (!sealed.replicas().isEmpty() || sealed.remote() != null)
                 && new TreeSet<>(sealed.replicas().stream().map(r -> r.node()).toList()).size()
                     == sealed.replicas().size(),
             SEALED_REPLICATED,
@@ -126,7 +126,8 @@ public final class MetadataInvariants {
       if (before != null) {
         checkSuccessor(partition, before, segment);
       }
-      if (!segment.isRewritten()) {
+      check(!segment.isArchive() || before == null, CHAIN, segment);
+      if (!segment.isRewritten() && !segment.isArchive()) {
         checkOriginalOrder(original, segment);
         original = segment;
       }
@@ -213,10 +214,14 @@ public final class MetadataInvariants {
       return;
     }
     boolean isOneEvent = after.version() <= before.version() + 1;
-    List<SegmentRecord> outputs =
-        earlier == null
-            ? List.of()
-            : CompactionInvariants.checkStep(before, earlier, later, isOneEvent);
+    List<SegmentRecord> outputs = new ArrayList<>();
+    if (earlier != null) {
+      outputs.addAll(CompactionInvariants.checkStep(before, earlier, later, isOneEvent));
+    }
+    // Like an output, an archive stands for the entries that it covers.
+    if (later.chain().getFirst().isArchive()) {
+      outputs.add(later.chain().getFirst());
+    }
     List<SegmentRecord> left = earlier == null ? List.of() : left(earlier, later, outputs);
     List<SegmentRecord> chain = new ArrayList<>(later.chain());
     chain.removeAll(outputs);
@@ -296,7 +301,11 @@ public final class MetadataInvariants {
       if (segment.baseOffset() >= later.chain().get(0).baseOffset() || !segment.isSealed()) {
         break;
       }
-      check(TrimDecision.isBelow(segment, later.logStartOffset()), LOG_START, segment);
+      check(
+          TrimDecision.isBelow(segment, later.logStartOffset())
+              || (segment.isArchive() && later.chain().getFirst().isArchive()),
+          LOG_START,
+          segment);
       trimmed++;
     }
     return trimmed;

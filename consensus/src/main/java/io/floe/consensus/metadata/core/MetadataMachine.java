@@ -112,6 +112,7 @@ public final class MetadataMachine {
       case SetDraining set -> setDraining(state, set);
       case AllocateProducerIds allocate -> allocateProducerIds(state, allocate);
       case SecurityCommand security -> SecurityDecision.decide(state, security);
+      case TieringCommand tiering -> TieringDecision.decide(state, tiering);
       case CompactionCommand compaction -> CompactionDecision.decide(state, compaction);
     };
   }
@@ -486,11 +487,14 @@ public final class MetadataMachine {
       return refused(INVALID_CONFIG, combination);
     }
     boolean isFactorNew = altered.replicationFactor() != topic.replicationFactor();
-    return changes.isEmpty() && !isFactorNew
-        ? new Decision.Accepted(List.of())
-        : accepted(
-            new MetadataEvent.TopicConfigsAltered(
-                topic.id(), changes, isFactorNew ? factor : null));
+    if (changes.isEmpty() && !isFactorNew) {
+      return new Decision.Accepted(List.of());
+    }
+    MetadataEvent event =
+        new MetadataEvent.TopicConfigsAltered(topic.id(), changes, isFactorNew ? factor : null);
+    return topic.isTiered() && !altered.isTiered()
+        ? TieringDecision.disable(topic, altered, event)
+        : accepted(event);
   }
 
   private static Decision alterGroupConfigs(MetadataState state, AlterGroupConfigs command) {

@@ -1,6 +1,7 @@
 package io.floe.consensus.metadata.core;
 
 import io.floe.consensus.BrokenInvariant;
+import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
 import io.floe.model.bytes.ByteReader;
 import io.floe.model.bytes.ByteWriter;
@@ -13,11 +14,13 @@ import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.MetadataState.Draft;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.RemoteSegment;
 import io.floe.model.metadata.ReplicaAssignment;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.StoredProducers;
+import io.floe.model.metadata.TieringState;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.metadata.WriterId;
 import io.floe.model.security.Acl;
@@ -44,7 +47,7 @@ import org.pcollections.TreePVector;
 ///   0         1
 ///   +---------+-----------------------------------------------------
 ///   | version | pieces of this chunk …
-///   | 1 – 10  |
+///   | 1 – 11  |
 ///   +---------+-----------------------------------------------------
 ///
 ///   kind  piece       fields
@@ -68,6 +71,8 @@ import org.pcollections.TreePVector;
 ///   15    compaction  of the partition before it, see [CompactionCodec]; since version 9
 ///   16    settings    broker settings, see [BrokerSettingsCodec]; directly after the level; since
 ///                     version 10
+///   17    tiering     state, see [TieringCodec]; since version 11
+///   18    remote      of the segment before it, see [TieringCodec]; since version 11
 /// ```
 ///
 /// Every piece begins with its kind (u8); the other forms are those of [MetadataCodec]. A chunk
@@ -92,6 +97,8 @@ public final class MetadataSnapshot {
   private static final int QUOTAS = 14;
   private static final int COMPACTION = 15;
   private static final int BROKER_SETTINGS = 16;
+  private static final int TIERING = 17;
+  private static final int REMOTE = 18;
 
   private final Consumer<byte[]> chunks;
   private final int version;
@@ -110,6 +117,9 @@ public final class MetadataSnapshot {
 
   /// The lowest version that can say all of a state.
   private static int versionOf(MetadataState state) {
+    if (state.featureLevel().isAtLeast(FeatureLevel.TIERING)) {
+      return MetadataCodec.VERSION_11;
+    }
     if (state.security().quotas().values().stream()
         .anyMatch(quotas -> quotas.containsKey(QuotaKind.REQUEST_TIME))) {
       return MetadataCodec.VERSION_10;
@@ -174,6 +184,9 @@ public final class MetadataSnapshot {
     if (!state.brokerSettings().equals(BrokerSettings.EMPTY)) {
       BrokerSettingsCodec.writeSettings(piece(BROKER_SETTINGS), state.brokerSettings());
     }
+    if (!state.tiering().equals(TieringState.NONE)) {
+      TieringCodec.writeState(piece(TIERING), state.tiering());
+    }
     for (NodeRecord node : state.nodes()) {
       MetadataCodec.writeNode(piece(NODE), node, version);
     }
@@ -224,6 +237,10 @@ public final class MetadataSnapshot {
       }
       for (SegmentRecord segment : partition.chain()) {
         MetadataCodec.writeSegment(piece(SEGMENT), segment);
+        RemoteSegment remote = segment.remote();
+        if (remote != null) {
+          TieringCodec.writeRemote(piece(REMOTE), remote);
+        }
       }
     }
   }
@@ -311,6 +328,8 @@ public final class MetadataSnapshot {
         }
         case PARTITION -> openTopic().beginPartition(in.i64());
         case SEGMENT -> openTopic().addSegment(shared(MetadataCodec.readSegment(in)));
+        case REMOTE -> openTopic().addRemote(in);
+        case TIERING -> draft.tiering = TieringCodec.readState(in);
         case GAP -> openTopic().addGap(MetadataCodec.readGap(in));
         case PRODUCERS -> openTopic().addProducers(StoredProducers.of(in.bytes()));
         case ASSIGNMENT -> openTopic().addAssignment(AssignmentCodec.readAssignment(in));
@@ -442,6 +461,19 @@ public final class MetadataSnapshot {
         throw new MalformedBytes("metadata snapshot: a segment without a partition");
       }
       chain = chain.plus(segment);
+    }
+
+    void addRemote(ByteReader in) {
+      if (chain.isEmpty()) {
+        throw new MalformedBytes("metadata snapshot: an object without a segment");
+      }
+      RemoteSegment first = chain.getFirst().remote();
+      PartitionId partition =
+          first == null ? new PartitionId(id, partitions.size()) : first.key().partition();
+      chain =
+          chain.with(
+              chain.size() - 1,
+              TieringCodec.withRemote(chain.getLast(), TieringCodec.readRemote(in, partition)));
     }
 
     void addGap(ForcedGap gap) {

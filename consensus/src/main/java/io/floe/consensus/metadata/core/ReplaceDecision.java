@@ -53,6 +53,9 @@ final class ReplaceDecision {
               + " with "
               + Long.toHexString(command.digest()));
     }
+    if (sealed.isEvicted()) {
+      return refused(CONFLICT, "segment " + command.segment() + " is evicted");
+    }
     if (command.remove() == null && command.add() == null) {
       return refused(CONFLICT, "no replica to remove and none to add");
     }

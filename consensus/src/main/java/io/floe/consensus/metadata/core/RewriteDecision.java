@@ -16,6 +16,7 @@ import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.PendingRewrite;
+import io.floe.model.metadata.RemoteSegment;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
@@ -96,7 +97,7 @@ public final class RewriteDecision {
             : List.of());
   }
 
-  /// Accepts with one [RewriteCommitted].
+  /// Accepts with a [RewriteCommitted], which the output's object follows if it has one.
   Decision commit(CommitRewrite command) {
     PendingRewrite pending = partition.compaction().pending();
     if (pending == null || !pending.output().equals(command.output())) {
@@ -121,6 +122,11 @@ public final class RewriteDecision {
               + " registered holders, fewer than "
               + required);
     }
+    RemoteSegment.Uploaded object = command.object();
+    String objectProblem = objectProblem(command, inputs);
+    if (objectProblem != null) {
+      return refused(CONFLICT, objectProblem);
+    }
     SegmentRecord output =
         new SegmentRecord(
             pending.output(),
@@ -131,10 +137,27 @@ public final class RewriteDecision {
             required,
             new SegmentState.Sealed(endOf(inputs.getLast()), command.digest(), holders, false),
             command.ages());
+    MetadataEvent swap =
+        new RewriteCommitted(
+            command.partition(), output, inputs.stream().map(SegmentRecord::id).toList());
     return new Decision.Accepted(
-        List.of(
-            new RewriteCommitted(
-                command.partition(), output, inputs.stream().map(SegmentRecord::id).toList())));
+        object == null
+            ? List.of(swap)
+            : List.of(swap, new TieringEvent.RemoteSet(object.committedAt(state.version() + 1))));
+  }
+
+  /// In a tiered topic the uploaded prefix stays whole, so that every restore point has it.
+  private @Nullable String objectProblem(CommitRewrite command, List<SegmentRecord> inputs) {
+    RemoteSegment.Uploaded object = command.object();
+    if (object == null) {
+      return topic.isTiered() ? "segment " + command.output() + " has no object" : null;
+    }
+    return inputs.stream().allMatch(input -> input.remote() instanceof RemoteSegment.Uploaded)
+            && object.digest() == command.digest()
+            && object.key().segment().equals(command.output())
+            && object.key().partition().equals(command.partition())
+        ? TieringDecision.keyProblem(state, object.key())
+        : "object " + object.key() + " cannot replace those of the inputs";
   }
 
   /// The segments from `first` to `last`; empty if the chain has no such run.

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 /// machine, the health checks and a store that deletes an unlisted replica all ask here.
 ///
 /// They differ in which of the listed replicas count: those that stay, that are registered, that
-/// are live, or all.
+/// are live, or all. An evicted segment needs no replica.
 ///
 /// @param replicas how many replicas a segment needs
 public record SegmentRedundancy(int replicas) {
@@ -22,7 +22,7 @@ public record SegmentRedundancy(int replicas) {
   }
 
   public boolean isSufficient(SegmentState.Sealed sealed, Predicate<ReplicaId> counts) {
-    return count(sealed, counts) >= replicas;
+    return sealed.isEvicted() || count(sealed, counts) >= replicas;
   }
 
   /// Whether the segment would still be sufficiently stored with one replica less.

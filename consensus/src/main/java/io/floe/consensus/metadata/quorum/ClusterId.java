@@ -72,6 +72,19 @@ public final class ClusterId {
     }
   }
 
+  /// Whether two different clusters descend from the same one. False for any text that is no
+  /// cluster id.
+  public static boolean isRelative(String one, String other) {
+    try {
+      UUID id = group(other).value();
+      return !one.equals(other)
+          && of(id).equals(other)
+          && group(one).value().getMostSignificantBits() == id.getMostSignificantBits();
+    } catch (IllegalArgumentException notAnId) {
+      return false;
+    }
+  }
+
   private static long recoveries(UUID id) {
     return Math.max(0, id.getLeastSignificantBits() >> RANDOM_BITS);
   }

@@ -297,6 +297,10 @@ public final class ConsumerGroups implements AutoCloseable {
     return offsets.elected(partition);
   }
 
+  CompletionStage<byte[]> exportOffsets(int partition) {
+    return offsets.export(partition);
+  }
+
   /// The node to ask about a group, or null while there is none: the topic does not exist, or its
   /// partition's writer is being replaced.
   public @Nullable NodeRecord coordinatorOf(String groupId) {

@@ -155,6 +155,16 @@ final class CoordinatorLeadership {
     return transactions;
   }
 
+  /// The live values that no open transaction holds; null once the leadership is over.
+  synchronized @Nullable List<LatestValues.Entry> committedValues() {
+    return isOver
+        ? null
+        : latest.checkpoint(Integer.MAX_VALUE).stream()
+            .flatMap(List::stream)
+            .filter(entry -> entry.producer() == null)
+            .toList();
+  }
+
   synchronized void listen(PartitionWriter.Listener wanted) {
     listener = isOver ? null : wanted;
   }

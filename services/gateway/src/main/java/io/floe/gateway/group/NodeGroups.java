@@ -75,6 +75,11 @@ final class NodeGroups implements Groups {
     return admin;
   }
 
+  @Override
+  public CompletionStage<byte[]> exportOffsets(int partition) {
+    return groups.exportOffsets(partition);
+  }
+
   /// From now on this node answers the others.
   void serve() {
     // The class comes with the first question: with it come the messages of Kafka's whole protocol,

@@ -3,14 +3,19 @@ package io.floe.gateway.group;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.TrimResult;
+import io.floe.api.group.GroupError;
+import io.floe.api.group.GroupException;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.transaction.TransactionException;
 import io.floe.api.transaction.TransactionalWrite;
 import io.floe.gateway.group.OffsetsReplay.Loaded;
+import io.floe.model.group.LatestValues;
 import io.floe.model.transaction.ProducerIdentity;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -111,6 +116,30 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
   @Nullable OpenTransactions transactions(int partition) {
     CoordinatorLeadership leadership = leaderships.get(partition);
     return leadership == null ? null : leadership.transactions();
+  }
+
+  /// See [Groups#exportOffsets].
+  CompletionStage<byte[]> export(int partition) {
+    Elected as = elected.get(partition);
+    CoordinatorLeadership leadership = leaderships.get(partition);
+    List<LatestValues.Entry> values = leadership == null ? null : leadership.committedValues();
+    GroupException notHere =
+        new GroupException(
+            GroupError.COORDINATOR_UNAVAILABLE,
+            "this node is not the coordinator of partition " + partition);
+    if (as == null || values == null) {
+      return CompletableFuture.failedStage(notHere);
+    }
+    return as.log()
+        .confirmLeadership()
+        .thenApplyAsync(
+            isLeader -> {
+              if (!isLeader) {
+                throw notHere;
+              }
+              return ExportedOffsets.of(values, System.currentTimeMillis());
+            },
+            loaders);
   }
 
   /// Ends the leadership, if there is one.

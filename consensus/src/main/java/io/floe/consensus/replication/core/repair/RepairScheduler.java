@@ -2,6 +2,7 @@ package io.floe.consensus.replication.core.repair;
 
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.consensus.metadata.core.TieringEvent;
 import io.floe.consensus.placement.BalancePlan;
 import io.floe.consensus.placement.IdleTargets;
 import io.floe.consensus.placement.LivenessView;
@@ -121,6 +122,10 @@ public final class RepairScheduler {
           if (added != null) {
             targets.copied(added.node(), applied.nowNanos());
           }
+        }
+        case TieringEvent.Evicted evicted -> {
+          backoff.forgetFailures(evicted.segment());
+          repairs.segmentChanged(evicted.segment());
         }
         case MetadataEvent.RewriteCommitted committed -> {
           committed.inputs().forEach(backoff::forgetFailures);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -23,7 +24,8 @@ import org.slf4j.LoggerFactory;
 /// Reserves response memory for one fetch, reads its partitions in order, and sends the response.
 ///
 /// All local partitions are read in one task on a read thread. If a read has to wait for a peer,
-/// the task ends, and a new one continues when the result arrives.
+/// the task ends, and a new one continues when the result arrives. Reads from the object store hold
+/// up no other partition ([RemoteReads]).
 ///
 /// Thread-safety: one thread at a time; the executor orders the steps.
 final class FetchReader {
@@ -39,9 +41,11 @@ final class FetchReader {
   private final FetchResponseBuilder response;
   private final BiConsumer<List<FetchPart>, Runnable> delay;
   private final EmptyBatches emptyBatches;
+  private final RemoteReads remote = new RemoteReads();
   private long reservedBytes;
   private int nextPart;
   private boolean isThrottled;
+  private boolean hasWaited;
   private boolean isAnswered;
 
   /// @param delay runs the action when these parts are readable or the request has waited enough
@@ -101,7 +105,13 @@ final class FetchReader {
           return;
         }
       }
-      if (emptyBatches.hasPassed() && response.isEmpty()) {
+      if (!remote.isEmpty() && response.isEmpty() && !hasWaited) {
+        hasWaited = true;
+        resumeAfter(remote.first(), _ -> {});
+        return;
+      }
+      remote.drain((read, result) -> addRemote(read.part(), read.log(), result));
+      if (emptyBatches.hasPassed() && response.isEmpty() && !hasWaited) {
         // The empty batches counted as readable, so the fetch has not waited, and its client would
         // spin. The next fetch reads what ends this wait.
         memory.release(reservedBytes);
@@ -137,7 +147,9 @@ final class FetchReader {
 
   private boolean tryRead(FetchPart part, PartitionLog log) {
     int limit = response.limitBytes(part);
-    if ((isThrottled || (limit <= 0 && !response.isEmpty()))
+    if ((isThrottled
+            || (limit <= 0 && !response.isEmpty())
+            || (remote.isFull() && targets.isEvicted(log, part.offset())))
         && part.offset() < log.highWatermark()
         && part.offset() >= log.logStartOffset()) {
       response.add(part, log, new LogRead.AtEnd(part.offset()));
@@ -149,10 +161,30 @@ final class FetchReader {
       add(part, log, read.join());
       return true;
     }
+    if (targets.isEvicted(log, part.offset()) && emptyBatches.offset(part) == part.offset()) {
+      remote.add(new RemoteReads.Read(part, log, read));
+      return true;
+    }
+    resumeAfter(read, result -> add(part, log, result));
+    return false;
+  }
+
+  /// Empty batches that the client cannot take are passed by its next fetch, which finds them
+  /// cached.
+  private void addRemote(FetchPart part, PartitionLog log, LogRead read) {
+    int before = nextPart;
+    add(part, log, read);
+    if (nextPart < before) {
+      nextPart = before;
+      response.add(part, log, new LogRead.AtEnd(part.offset()));
+    }
+  }
+
+  private <T> void resumeAfter(CompletableFuture<T> pending, Consumer<T> onResult) {
     call.whenComplete(
-        read.thenAcceptAsync(
+        pending.thenAcceptAsync(
             result -> {
-              add(part, log, result);
+              onResult.accept(result);
               call.time().measure(this::readParts);
             },
             executor),
@@ -161,7 +193,6 @@ final class FetchReader {
             fail(failure);
           }
         });
-    return false;
   }
 
   /// A read also fails if the right to it was revoked after the lookup.
@@ -208,6 +239,7 @@ final class FetchReader {
 
   private void fail(Throwable failure) {
     LOG.atError().setCause(failure).log("a fetch failed");
+    remote.discard();
     if (!isAnswered) {
       response.close();
       memory.release(reservedBytes);

@@ -112,6 +112,12 @@ final class FetchTargets {
     return partition == null ? -1 : partition.last().baseOffset();
   }
 
+  /// Whether a read from this offset needs the object store.
+  boolean isEvicted(PartitionLog served, long offset) {
+    PartitionRecord partition = log.metadata().partition(served.id());
+    return partition != null && partition.isEvictedAt(offset);
+  }
+
   /// A follower has the records of an open transaction too, but must not serve them. It would send
   /// the client back as soon as it seems stuck.
   private static boolean isUnstable(Call<FetchRequest> call, PartitionLog served, FetchPart part) {

@@ -12,6 +12,7 @@ import io.floe.gateway.kafka.protocol.KafkaErrors;
 import io.floe.gateway.kafka.protocol.Partitions;
 import io.floe.gateway.kafka.protocol.Partitions.Lookup;
 import io.floe.gateway.kafka.protocol.Topology;
+import io.floe.model.metadata.PartitionTiers;
 import io.floe.model.transaction.Isolation;
 import java.util.ArrayList;
 import java.util.List;
@@ -185,18 +186,34 @@ public final class OffsetRequests {
           ? log.exactLastStableOffset().thenCompose(stable -> position(stable, log.epoch()))
           : position(log.highWatermark(), log.epoch());
     }
-    if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP
-        || timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
+    if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
       long start = log.logStartOffset();
       return position(start, Topology.epochAt(served.partition(), start));
     }
     if (timestamp == ListOffsetsRequest.MAX_TIMESTAMP) {
       return visible(log, isolation, log.maxTimestamp());
     }
-    // The other special timestamps refer to tiered storage, which does not exist.
     return timestamp < 0
-        ? completedFuture(Optional.empty())
+        ? ofTiers(served, timestamp)
         : visible(log, isolation, log.firstAtOrAfter(timestamp));
+  }
+
+  /// As in Kafka, a topic that is not tiered has only an earliest local offset.
+  private static CompletableFuture<Optional<RecordPosition>> ofTiers(
+      Lookup.Served served, long timestamp) {
+    PartitionTiers tiers = PartitionTiers.of(served.partition());
+    long start = served.log().logStartOffset();
+    long offset;
+    if (timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
+      offset = Math.max(start, tiers.localStartOffset());
+    } else if (timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP) {
+      offset = tiers.remoteSegments() == 0 ? -1 : tiers.uploadedEndOffset() - 1;
+    } else {
+      offset = served.topic().isTiered() ? Math.max(start, tiers.uploadedEndOffset()) : -1;
+    }
+    return offset < 0
+        ? completedFuture(Optional.empty())
+        : position(offset, Topology.epochAt(served.partition(), offset));
   }
 
   /// As in Kafka, a committed search finds nothing if its result is not stable yet.

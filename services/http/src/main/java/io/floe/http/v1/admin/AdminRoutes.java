@@ -21,6 +21,7 @@ public final class AdminRoutes {
             PlacementRoutes.all(),
             SegmentRoutes.all(),
             CompactionRoutes.all(),
+            TieringRoutes.all(),
             LossRoutes.all(),
             new RebalanceRoutes().all(),
             VerificationRoutes.all())

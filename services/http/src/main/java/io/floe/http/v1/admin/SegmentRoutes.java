@@ -17,6 +17,7 @@ import io.floe.http.rest.Rule;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.RemoteSegment;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
@@ -52,6 +53,7 @@ final class SegmentRoutes {
       String state,
       boolean damaged,
       boolean rewritten,
+      String tier,
       long baseOffset,
       @Nullable Long endOffset,
       int writer,
@@ -204,6 +206,11 @@ final class SegmentRoutes {
               isLagging,
               stored == null ? null : stored.sizeBytes()));
     }
+    RemoteSegment remote = link.segment().remote();
+    if (remote != null) {
+      largest =
+          new Stored(remote.sizeBytes(), remote.maxTimestamp() < 0 ? null : remote.maxTimestamp());
+    }
     return new Segment(
         segment.partition(),
         segment.id().value(),
@@ -215,6 +222,7 @@ final class SegmentRoutes {
         },
         segment.state() instanceof State.Sealed sealed && sealed.isDamaged(),
         segment.isRewritten(),
+        tier(link.segment()),
         segment.baseOffset(),
         segment.isSealed() ? segment.endOffset() : null,
         segment.writer().value(),
@@ -223,6 +231,13 @@ final class SegmentRoutes {
         largest == null ? null : largest.sizeBytes(),
         largest == null ? null : largest.maxTimestamp(),
         replicas);
+  }
+
+  private static String tier(SegmentRecord segment) {
+    if (segment.isEvicted()) {
+      return segment.isArchive() ? "archive" : "remote";
+    }
+    return segment.remote() == null ? "local" : "both";
   }
 
   private static Stream<Gap> gaps(PartitionRecord partition) {

@@ -1,21 +1,20 @@
-package io.floe.s3;
+package io.floe.storage.objects;
 
-import io.floe.storage.objects.ObjectKeys;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Where an [S3ObjectStore] keeps its objects, and how it logs in.
+/// Where an S3 store keeps its objects, and how it logs in.
 ///
 /// Errors: `IllegalArgumentException`. It never quotes a URL, which may hold a password.
 ///
 /// @param url `s3://BUCKET`, or `s3://BUCKET/PREFIX`
 /// @param endpoint null for AWS
 /// @param isPathStyle whether the bucket goes into the path instead of the host name
-/// @param credentialsFile see [FileCredentials]. Null selects the SDK's own search, which also asks
-///   the instance metadata service
+/// @param credentialsFile in the format of `~/.aws/credentials`. Null selects the SDK's own search,
+///   which also asks the instance metadata service
 public record S3Settings(
     String url,
     @Nullable URI endpoint,
@@ -57,12 +56,12 @@ public record S3Settings(
     return parts;
   }
 
-  String bucket() {
+  public String bucket() {
     return parts(url).group(1);
   }
 
   /// Empty, or ends in `/`.
-  String prefix() {
+  public String prefix() {
     String prefix = parts(url).group(2);
     return prefix == null ? "" : prefix + "/";
   }

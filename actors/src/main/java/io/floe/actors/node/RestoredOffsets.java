@@ -1,0 +1,82 @@
+package io.floe.actors.node;
+
+import io.floe.consensus.replication.core.ProducerState;
+import io.floe.consensus.tiering.RestorePoint;
+import io.floe.model.PartitionId;
+import io.floe.model.SegmentId;
+import io.floe.model.batch.BatchBuilder;
+import io.floe.model.batch.BatchHeader;
+import io.floe.model.batch.ChainDigest;
+import io.floe.model.batch.Compression;
+import io.floe.model.group.OffsetsExport;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.TopicNames;
+import io.floe.model.metadata.TopicRecord;
+import io.floe.storage.SegmentSpec;
+import io.floe.storage.StoreException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+
+/// Writes a restore point's group offsets into a new store, as one sealed segment for each
+/// partition of the offsets topic. The coordinators load them before they serve any group.
+final class RestoredOffsets {
+  private static final int BATCH_BYTES = 512 << 10;
+
+  private RestoredOffsets() {}
+
+  /// @param state the point's metadata, which the segments follow
+  static void write(StoppedStore store, MetadataState state, RestorePoint point)
+      throws IOException, StoreException {
+    TopicRecord topic = state.topic(TopicNames.GROUP_OFFSETS);
+    if (topic == null) {
+      return;
+    }
+    for (PartitionRecord partition : topic.partitions()) {
+      int index = partition.index();
+      byte[] exported = point.offsets().get(index);
+      List<OffsetsExport.Commit> commits =
+          exported == null ? List.of() : OffsetsExport.decode(exported);
+      if (!commits.isEmpty()) {
+        long base = Math.max(partition.logStartOffset(), partition.last().baseOffset());
+        SegmentSpec spec =
+            new SegmentSpec(
+                new SegmentId(state.nextSegmentId() + index),
+                new PartitionId(topic.id(), index),
+                base,
+                state.nextEpoch() + index,
+                false);
+        write(store, spec, commits, point.takenMillis());
+      }
+    }
+  }
+
+  private static void write(
+      StoppedStore store, SegmentSpec spec, List<OffsetsExport.Commit> commits, long timestamp)
+      throws IOException, StoreException {
+    List<ByteBuffer> batches = new ArrayList<>();
+    long offset = spec.baseOffset();
+    long digest = ChainDigest.start(spec.id().value());
+    Iterator<OffsetsExport.Commit> left = commits.iterator();
+    while (left.hasNext()) {
+      BatchBuilder builder =
+          new BatchBuilder(Compression.NONE, BATCH_BYTES).begin(offset).epoch(spec.epoch());
+      while (left.hasNext() && builder.sizeBytes() < BATCH_BYTES) {
+        OffsetsExport.Commit commit = left.next();
+        builder.append(timestamp, ByteBuffer.wrap(commit.key()), ByteBuffer.wrap(commit.value()));
+      }
+      ByteBuffer batch = builder.build().slice();
+      digest =
+          ChainDigest.next(
+              digest, offset, spec.epoch(), batch.remaining(), BatchHeader.crc(batch, 0));
+      offset = BatchHeader.nextOffset(batch, 0);
+      batches.add(batch);
+    }
+    ProducerState producers = new ProducerState();
+    producers.passOver(offset);
+    store.add(spec, batches, offset, digest, producers.encode());
+  }
+}

@@ -1,0 +1,18 @@
+package io.floe.api.admin;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The object store as one node sees it.
+///
+/// @param url null if the node has none
+/// @param problem why the node cannot tier
+/// @param pins the ids of the clusters for which objects are kept
+/// @param behind the first of the partitions whose recent records the newest restore point lacks
+public record TieringStatus(
+    @Nullable String url, @Nullable String problem, List<String> pins, List<String> behind) {
+  public TieringStatus {
+    pins = List.copyOf(pins);
+    behind = List.copyOf(behind);
+  }
+}

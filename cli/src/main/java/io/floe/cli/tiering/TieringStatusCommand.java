@@ -1,0 +1,83 @@
+package io.floe.cli.tiering;
+
+import io.floe.cli.http.RouteOptions;
+import io.floe.cli.options.HelpOption;
+import io.floe.cli.options.Sizes;
+import io.floe.cli.output.TextTable;
+import io.floe.http.v1.admin.TieringOverview;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// `floe tiering status`.
+@Command(
+    name = "status",
+    description = "Show the upload backlog, the restore points and the pins.",
+    footer = {
+      "",
+      "Examples:",
+      "  floe tiering status",
+      "  floe tiering status --json | jq .backlogSegments"
+    })
+final class TieringStatusCommand implements Runnable {
+  @Mixin HelpOption help = new HelpOption();
+
+  @Mixin RouteOptions route = new RouteOptions();
+
+  @Override
+  public void run() {
+    route.send("GET", "/v1/tiering", null, TieringOverview.class, TieringStatusCommand::text);
+  }
+
+  static List<String> text(TieringOverview status) {
+    List<String> lines = new ArrayList<>();
+    lines.add("cluster     " + status.clusterId());
+    lines.add("store       " + Objects.requireNonNullElse(status.url(), "none"));
+    if (status.problem() != null) {
+      lines.add("problem     " + status.problem());
+    }
+    lines.add("topics      " + status.topics());
+    lines.add(
+        "uploaded    %s segments, %s, of which %s only there"
+            .formatted(
+                status.remoteSegments(),
+                Sizes.describe(status.remoteBytes()),
+                Sizes.describe(status.evictedBytes())));
+    lines.add("backlog     " + status.backlogSegments() + " segments");
+    lines.add(
+        "last sweep  " + (status.lastSweepAt() == null ? "none" : time(status.lastSweepAt())));
+    lines.add(
+        "pinned by   " + (status.pins().isEmpty() ? "none" : String.join(", ", status.pins())));
+    addIfAny(lines, "ancestors   ", status.ancestors());
+    addIfAny(lines, "retired     ", status.retired());
+    addIfAny(lines, "behind      ", status.behind());
+    lines.add("");
+    if (status.points().isEmpty()) {
+      lines.add("there is no restore point yet");
+      return lines;
+    }
+    TextTable table = new TextTable("restore point", "taken", "size", "partitions behind");
+    for (TieringOverview.Point point : status.points()) {
+      table.row(
+          Long.toString(point.number()),
+          time(point.takenAt()),
+          Sizes.describe(point.sizeBytes()),
+          Integer.toString(point.partitionsBehind()));
+    }
+    lines.addAll(table.lines());
+    return lines;
+  }
+
+  private static void addIfAny(List<String> lines, String label, List<String> names) {
+    if (!names.isEmpty()) {
+      lines.add(label + String.join(", ", names));
+    }
+  }
+
+  private static String time(long millis) {
+    return Instant.ofEpochSecond(millis / 1000).toString();
+  }
+}

@@ -1,0 +1,20 @@
+package io.floe.consensus.tiering;
+
+/// The object store, for objects that fit into memory. Reads and listings see every put and
+/// deletion that has returned.
+public interface Bucket {
+  void put(String key, byte[] bytes) throws TieringException;
+
+  byte[] get(String key, int sizeBytes) throws TieringException;
+
+  /// @param prefix ends with `/`
+  void list(String prefix, Visitor visitor) throws TieringException;
+
+  void delete(String key) throws TieringException;
+
+  /// Sees a listing, and may call the bucket.
+  @FunctionalInterface
+  interface Visitor {
+    void object(String key, long sizeBytes) throws TieringException;
+  }
+}
