@@ -107,8 +107,8 @@ command_dev() {
       maven_shown -q compile dependency:build-classpath -pl tooling/simulation -am \
         -Dmdep.outputFile=target/dev-classpath
       local -a heap=()
-      # A hundred simulated nodes keep about 2.5 GiB live.
-      [[ " $* " != *" --scale "* ]] || heap=(-Xms6g -Xmn1g -XX:+UseSerialGC)
+      # A hundred simulated nodes, or a pebibyte's index pages, keep up to 2.5 GiB live.
+      [[ " $* " != *" --scale "* && " $* " != *" --pebibyte "* ]] || heap=(-Xms6g -Xmn1g -XX:+UseSerialGC)
       "$FOUND_JDK/bin/java" "${heap[@]}" \
         -cp "$CHECKOUT/tooling/simulation/target/classes:$(<"$CHECKOUT/tooling/simulation/target/dev-classpath")" \
         io.floe.simulation.command.SimulationCommand "$@"

@@ -182,6 +182,26 @@ groups:
           summary: "Compaction cannot go on ({{ $labels.kind }}), so compacted topics keep growing."
           runbook: docs/operating/alerts.md#floecompactionblocked
 
+      - alert: FloeObjectStoreUnusable
+        expr: |
+          cluster:floe_doctor_findings:max{kind=~"OBJECT_STORE_UNUSABLE|TIERING_NOT_CONFIGURED"} > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A node cannot use the object store ({{ $labels.kind }}), so evicted records cannot be read there."
+          runbook: docs/operating/alerts.md#floeobjectstoreunusable
+
+      - alert: FloeTieringBehind
+        expr: |
+          cluster:floe_doctor_findings:max{kind=~"RESTORE_POINT_STALE|TIERING_BLOCKED|OBJECT_DAMAGED"} > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Tiered storage is behind ({{ $labels.kind }}), so disks fill and a restore would lose more."
+          runbook: docs/operating/alerts.md#floetieringbehind
+
       - alert: FloeCertificateExpiring
         expr: |
           min without (name) (floe_certificate_expiry_timestamp_seconds) - time() < 14 * 24 * 3600

@@ -66,6 +66,18 @@ replication:
   # With a key: aes-gcm, or hmac-sha256 without encryption.
   authentication: aes-gcm
 
+# Tiered storage and restore points. Its other settings go into `config`.
+tiering:
+  # s3://BUCKET[/PREFIX]. Empty: off.
+  url: ""
+  region: ""
+  # Empty: AWS.
+  endpoint: ""
+  pathStyle: false
+  # A Secret whose entry "credentials" has the format of ~/.aws/credentials. Empty: the AWS SDK
+  # searches the environment, and the pod's and the machine's identity.
+  credentialsSecret: ""
+
 seccomp:
   # Empty: RuntimeDefault, which usually blocks io_uring, so that nodes use file channels. Otherwise
   # the path of docker/seccomp.json below the kubelet's seccomp directory on every machine.

@@ -61,6 +61,17 @@ floe.conf: |
     {{ quote . }}
   {{- end }}
   ]
+  {{- if (.Values.tiering).url }}
+  floe.tiering.url = {{ quote .Values.tiering.url }}
+  floe.tiering.s3.region = {{ required "tiering.url needs tiering.region" .Values.tiering.region | quote }}
+  floe.tiering.s3.endpoint = {{ .Values.tiering.endpoint | default "" | quote }}
+  floe.tiering.s3.path-style = {{ .Values.tiering.pathStyle | default false }}
+  {{- if .Values.tiering.credentialsSecret }}
+  floe.tiering.s3.credentials-file = "/etc/floe-s3/credentials"
+  {{- else }}
+  floe.tiering.s3.credentials = aws-default
+  {{- end }}
+  {{- end }}
   include required("values.conf")
 values.conf: {{ .Values.config | quote }}
 {{ (.Files.Glob "files/*.sh").AsConfig }}

@@ -160,6 +160,9 @@ spec:
             {{- if .Values.security.secret }}
             - {name: security, mountPath: /etc/floe-security, readOnly: true}
             {{- end }}
+            {{- if (.Values.tiering).credentialsSecret }}
+            - {name: s3, mountPath: /etc/floe-s3, readOnly: true}
+            {{- end }}
             {{- if .Values.security.tlsSecret }}
             - {name: tls, mountPath: /etc/floe-tls, readOnly: true}
             {{- end }}
@@ -182,6 +185,12 @@ spec:
         {{- end }}
         {{- with .Values.security.secret }}
         - name: security
+          secret:
+            secretName: {{ quote . }}
+            defaultMode: 288 # 0440
+        {{- end }}
+        {{- with (.Values.tiering).credentialsSecret }}
+        - name: s3
           secret:
             secretName: {{ quote . }}
             defaultMode: 288 # 0440

@@ -321,6 +321,28 @@ tests:
         eval_time: 23m
         exp_samples: []
 
+  - name: an object store that is down, and the restore point that ages with it
+    interval: 1m
+    input_series:
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n1"}'
+        values: 1x30
+      - series: 'floe_doctor_findings{job="floe", cluster="a", instance="n1", kind="OBJECT_STORE_UNUSABLE", severity="ERROR"}'
+        values: 1x10 stale
+      - series: 'floe_doctor_findings{job="floe", cluster="a", instance="n1", kind="RESTORE_POINT_STALE", severity="WARN"}'
+        values: 1x20 stale
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="FloeObjectStoreUnusable", cluster="a", kind="OBJECT_STORE_UNUSABLE"}', value: 1}
+      - expr: *firing
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="FloeTieringBehind", cluster="a", kind="RESTORE_POINT_STALE"}', value: 1}
+
   - name: disks that are full in 5 and in 8 hours
     interval: 1m
     input_series:

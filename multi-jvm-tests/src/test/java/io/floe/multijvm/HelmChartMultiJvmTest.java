@@ -202,6 +202,28 @@ final class HelmChartMultiJvmTest {
   }
 
   @Test
+  void givesNodesTheObjectStoreAndItsCredentials() throws Exception {
+    // `floe config check` would contact the store, so the test reads the file.
+    HelmChart chart =
+        HelmChart.render(
+            "tiering: {url: 's3://logs/floe', region: eu-west-1, credentialsSecret: keys}");
+    assertThat(chart.get("ConfigMap/floe").at("/data/floe.conf").asText().lines())
+        .contains(
+            "floe.tiering.url = \"s3://logs/floe\"",
+            "floe.tiering.s3.region = \"eu-west-1\"",
+            "floe.tiering.s3.credentials-file = \"/etc/floe-s3/credentials\"");
+    assertFields(chart.volume("s3"), "/secret/secretName=keys");
+    assertThat(chart.container().path("volumeMounts").findValuesAsText("mountPath"))
+        .contains("/etc/floe-s3");
+
+    HelmChart searching = HelmChart.render("tiering: {url: 's3://logs', region: eu-west-1}");
+    assertThat(searching.get("ConfigMap/floe").at("/data/floe.conf").asText())
+        .contains("floe.tiering.s3.credentials = aws-default");
+    assertThat(HelmChart.helm("tiering: {url: 's3://logs'}", "template", "floe").err())
+        .contains("tiering.url needs tiering.region");
+  }
+
+  @Test
   void refusesValuesThatCannotWork() throws Exception {
     Map<String, String> refusals =
         Map.of(

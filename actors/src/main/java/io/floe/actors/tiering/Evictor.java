@@ -10,14 +10,12 @@ import io.floe.consensus.tiering.TieringException;
 import io.floe.model.ClockSteps;
 import io.floe.model.ObjectKey;
 import io.floe.model.PartitionId;
-import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,7 +26,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,20 +120,14 @@ final class Evictor implements Runnable {
         }
       }
     }
-    for (List<SegmentRecord> batch : batches(due)) {
+    for (List<SegmentRecord> batch : TieringCommand.batches(due)) {
       evict(batch);
     }
-    for (List<ObjectKey> keys : batches(tier.damaged)) {
+    for (List<ObjectKey> keys : TieringCommand.batches(tier.damaged)) {
       host.commit(new TieringCommand.MarkObjects(keys, true));
       keys.forEach(tier.damaged::remove);
     }
     archive(led);
-  }
-
-  private static <T> List<List<T>> batches(Collection<T> items) {
-    return items.stream()
-        .gather(Gatherers.<T>windowFixed(MetadataLimits.TIERING_ITEMS_MAX))
-        .toList();
   }
 
   /// The replicas go only if the object's footer can be read now.

@@ -11,6 +11,7 @@ import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /// Keeps the metadata bounded. It folds a chain's evicted prefix into one entry, the root of a tree
 /// of [IndexPage]s, and drops from that tree what lies below the log start.
@@ -115,6 +116,11 @@ public final class Archiver {
     /// Returns archives of the same height.
     List<SegmentRecord> appended(SegmentRecord archive, List<SegmentRecord> segments)
         throws TieringException {
+      if (archive.remote() instanceof RemoteSegment.Archived page
+          && page.height() == 1
+          && page.segments() >= shape.pageEntries()) {
+        return Stream.concat(Stream.of(archive), pages(segments).stream()).toList();
+      }
       List<SegmentRecord> entries = entries(archive);
       entries.addAll(
           entries.getLast().isArchive() ? appended(entries.removeLast(), segments) : segments);

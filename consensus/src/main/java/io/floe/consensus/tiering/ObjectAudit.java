@@ -2,7 +2,6 @@ package io.floe.consensus.tiering;
 
 import io.floe.consensus.metadata.core.TieringCommand;
 import io.floe.model.ObjectKey;
-import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.RemoteSegment;
@@ -11,7 +10,6 @@ import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Gatherers;
 
 /// Compares the objects that the metadata lists with a listing of the store.
 ///
@@ -62,15 +60,11 @@ public final class ObjectAudit {
       }
     }
     List<TieringCommand> commands = new ArrayList<>();
-    batches(audit.damaged)
+    TieringCommand.batches(audit.damaged)
         .forEach(keys -> commands.add(new TieringCommand.MarkObjects(keys, true)));
-    batches(audit.cleared)
+    TieringCommand.batches(audit.cleared)
         .forEach(keys -> commands.add(new TieringCommand.MarkObjects(keys, false)));
     return commands;
-  }
-
-  private static List<List<ObjectKey>> batches(List<ObjectKey> keys) {
-    return keys.stream().gather(Gatherers.windowFixed(MetadataLimits.TIERING_ITEMS_MAX)).toList();
   }
 
   private boolean isIntact(SegmentRecord entry, long logStart) throws TieringException {

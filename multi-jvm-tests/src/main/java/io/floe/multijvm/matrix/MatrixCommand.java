@@ -13,6 +13,7 @@ import io.floe.multijvm.workload.BothWorkload;
 import io.floe.multijvm.workload.CompactionWorkload;
 import io.floe.multijvm.workload.GroupWorkload;
 import io.floe.multijvm.workload.LogWorkload;
+import io.floe.multijvm.workload.TieredWorkload;
 import io.floe.multijvm.workload.TopicWorkload;
 import io.floe.multijvm.workload.TransactionWorkload;
 import io.floe.multijvm.workload.Workload;
@@ -60,7 +61,17 @@ public final class MatrixCommand implements Callable<Integer> {
   /// The others are parts of the first one.
   private static final List<String> ROTATION =
       List.of(
-          "both", "rolling", "many", "large", "groups", "transactions", "compaction", "thousand");
+          "both",
+          "rolling",
+          "many",
+          "large",
+          "groups",
+          "transactions",
+          "compaction",
+          "thousand",
+          "tiered-log",
+          "tiered-transactions",
+          "tiered-compaction");
 
   /// Beside the history of a run: the name of its workload.
   private static final String WORKLOAD_FILE = "workload";
@@ -99,6 +110,7 @@ public final class MatrixCommand implements Callable<Integer> {
               + " 1,000 partitions (thousand), records and consumer groups that read them (groups),"
               + " transfers between partitions in transactions (transactions),"
               + " keyed records and tombstones in a compacted topic (compaction),"
+              + " one of these with its topics in an object store (such as tiered-log),"
               + " or another one in each run (${DEFAULT-VALUE}, the default).",
       defaultValue = ALL)
   String workload = ALL;
@@ -219,7 +231,18 @@ public final class MatrixCommand implements Callable<Integer> {
         : workloadOfRun(0);
   }
 
+  /// For a workload that is not started.
   private Workload clients(String name) {
+    return clients(name, Path.of(""));
+  }
+
+  private Workload clients(String name, Path place) {
+    if (name.startsWith(TieredWorkload.PREFIX)
+        && !name.endsWith("topics")
+        && !name.endsWith("both")) {
+      return new TieredWorkload(
+          clients(name.substring(TieredWorkload.PREFIX.length())), place.resolve("objects"));
+    }
     return switch (name) {
       case "topics" -> new TopicWorkload(60);
       case "both" -> new BothWorkload(new TopicWorkload(120), records(name));
@@ -245,7 +268,7 @@ public final class MatrixCommand implements Callable<Integer> {
               "--workload: no '"
                   + name
                   + "': all, topics, log, both, many, large, rolling, thousand, groups,"
-                  + " transactions, compaction");
+                  + " transactions, compaction, tiered-log, tiered-transactions, tiered-compaction");
     };
   }
 
@@ -259,8 +282,12 @@ public final class MatrixCommand implements Callable<Integer> {
         chosen().stream()
             .filter(kind -> !kind.needsRecords() || !name.equals("topics"))
             .filter(kind -> !kind.needsRolls() || !name.equals("thousand"))
-            // A rewrite may replace a flipped segment before the fault can prove its effect.
-            .filter(kind -> kind.group() != FaultKind.Group.ROT || !name.equals("compaction"))
+            // A rewrite or an eviction may remove a flipped replica before the fault can prove its
+            // effect.
+            .filter(
+                kind ->
+                    kind.group() != FaultKind.Group.ROT
+                        || !(name.equals("compaction") || name.startsWith(TieredWorkload.PREFIX)))
             .toList();
     if (kinds.isEmpty()) {
       throw invalid("--faults: none of these can be there under --workload " + name);
@@ -297,7 +324,7 @@ public final class MatrixCommand implements Callable<Integer> {
     schedule.steps().forEach(step -> progress.detail(step.toString()));
     Path place = fresh("seed-" + schedule.seed());
     Files.writeString(place.resolve(WORKLOAD_FILE), name + "\n");
-    Workload clients = clients(name);
+    Workload clients = clients(name, place);
     try (TestCluster cluster = cluster(place, clients::configure)) {
       MatrixRun.Result result =
           new MatrixRun(cluster, clients, schedule, progress::step).run(nodes);

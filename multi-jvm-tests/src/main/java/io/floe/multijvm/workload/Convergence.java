@@ -74,7 +74,7 @@ public final class Convergence {
         reasons.add(id + " ends at " + end + " and has " + state);
       }
       for (SegmentRecord segment : partition.chain()) {
-        if (segment.isSealed() && segment.holders().size() < replicas) {
+        if (segment.isSealed() && !segment.isEvicted() && segment.holders().size() < replicas) {
           reasons.add(id + " has too few replicas of " + segment);
         }
       }

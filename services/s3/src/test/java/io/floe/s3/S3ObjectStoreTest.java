@@ -27,7 +27,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.services.s3.S3Client;
 
 /// Against SeaweedFS, through a proxy.
 @Tag("full")
@@ -39,7 +38,7 @@ class S3ObjectStoreTest extends ObjectStoreContract {
   private S3ObjectStore store;
 
   @BeforeAll
-  static void start() throws IOException {
+  static void start() throws Exception {
     Optional<Path> program = SeaweedServer.findProgram();
     if (program.isEmpty()) {
       System.out.println("SKIPPED S3: install SeaweedFS, or micromamba to have it installed");
@@ -47,10 +46,7 @@ class S3ObjectStoreTest extends ObjectStoreContract {
     assumeTrue(program.isPresent(), "SeaweedFS is not installed");
     server = SeaweedServer.start(program.get(), directory, FreePorts::next);
     writeCredentials(SeaweedServer.ACCESS_KEY, SeaweedServer.SECRET_KEY);
-    URI endpoint = URI.create("http://127.0.0.1:" + server.port());
-    try (S3Client client = S3Clients.create(settings("s3://floe", endpoint))) {
-      client.createBucket(create -> create.bucket("floe"));
-    }
+    server.createBucket("floe");
   }
 
   @AfterAll

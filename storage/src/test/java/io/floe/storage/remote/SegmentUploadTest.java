@@ -54,7 +54,10 @@ class SegmentUploadTest extends ObjectFixture {
 
   private List<Path> objects() throws IOException {
     try (Stream<Path> files = Files.walk(directory.resolve("bucket"))) {
-      return files.filter(Files::isRegularFile).filter(file -> !file.endsWith("cluster")).toList();
+      return files
+          .filter(Files::isRegularFile)
+          .filter(file -> !file.getParent().endsWith("clusters"))
+          .toList();
     }
   }
 

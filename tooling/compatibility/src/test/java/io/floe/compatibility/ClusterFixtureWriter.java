@@ -4,6 +4,7 @@ import static io.floe.compatibility.Fixture.line;
 import static io.floe.compatibility.Fixture.utf8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,6 +55,9 @@ final class ClusterFixtureWriter implements AutoCloseable {
   /// The second directory of a single node, from format version 9 on.
   static final String SECOND_DISK = "node-1-disk-2";
 
+  /// The object store of a tiered node, from level 7 on.
+  static final String STORE = "store";
+
   private static final List<String> COMPRESSIONS = List.of("none", "gzip", "snappy", "lz4", "zstd");
 
   /// Low thresholds make a small directory hold a metadata snapshot and a group checkpoint.
@@ -90,6 +94,58 @@ final class ClusterFixtureWriter implements AutoCloseable {
       writer.secondRun(ending);
       Fixture.pack(directory, writer.contents, zip);
     }
+  }
+
+  /// One node and its object store, with evicted, archived, compacted and transactional segments.
+  /// The newest restore point has all contents.
+  static void writeTiered(Path directory, Path zip) throws Exception {
+    try (ClusterFixtureWriter writer = new ClusterFixtureWriter(directory, 1)) {
+      writer.level = FeatureLevels.highest();
+      writer.tieredRun(Files.createDirectory(directory.resolve(STORE)));
+      Fixture.pack(directory, writer.contents, zip);
+    }
+  }
+
+  private void tieredRun(Path store) throws Exception {
+    String bootstrap =
+        start(
+                "floe.metadata.snapshot-entries=25",
+                "floe.retention.check-interval=200ms",
+                "floe.tiering.url=file://" + store,
+                "floe.tiering.interval=1s",
+                "floe.tiering.points-kept=2",
+                "floe.tiering.sweep-interval=1s")
+            .path("kafka")
+            .asText();
+    try (KafkaClients kafka = new KafkaClients(bootstrap)) {
+      contents.add(line("cluster", Await.result(kafka.admin().describeCluster().clusterId())));
+      contents.add(line("level", level));
+      useLevelThree(kafka, 1);
+      create(kafka, "orders", 3, Map.of("floe.segment.records", "4"));
+      for (int batch = 0; batch < 20; batch++) {
+        produce(kafka, "orders", 3, 12, COMPRESSIONS.get(batch % COMPRESSIONS.size()));
+      }
+      commit(kafka, EMPTY_GROUP, Map.of());
+      create(kafka, "ledger", 1, Map.of("floe.segment.records", "8"));
+      contents.addAll(TransactionContents.write(kafka, "ledger", false));
+      useLevelFive(kafka, "table");
+      for (String topic : List.of("orders", "ledger", "table")) {
+        set(kafka, KafkaClients.topic(topic), "remote.storage.enable", "true");
+        set(kafka, KafkaClients.topic(topic), "local.retention.bytes", "0");
+      }
+      long writtenMillis = System.currentTimeMillis();
+      Await.until(
+          "everything to be evicted, and some later restore points",
+          () ->
+              new ObjectMapper()
+                  .readTree(
+                      FloeProcess.run(List.of("tiering", "status", "--json", "-b", bootstrap))
+                          .getFirst()),
+          status ->
+              status.get("evictedBytes").equals(status.get("remoteBytes"))
+                  && status.at("/points/0/takenAt").asLong() > writtenMillis + 10_000);
+    }
+    end(Ending.STOPPED);
   }
 
   /// The setting that spreads a single node's segments over two directories.
@@ -272,9 +328,9 @@ final class ClusterFixtureWriter implements AutoCloseable {
   }
 
   /// Returns the READY line of node 1.
-  private JsonNode start(String snapshotSetting) throws Exception {
+  private JsonNode start(String... given) throws Exception {
     List<String> settings = new ArrayList<>(SETTINGS);
-    settings.add(snapshotSetting);
+    settings.addAll(List.of(given));
     // Nodes that stop together wait this long in vain, and a stop may take only 9 s in all.
     settings.add("floe.node.drain-timeout=1s");
     if (FeatureLevels.highest() >= 2) {

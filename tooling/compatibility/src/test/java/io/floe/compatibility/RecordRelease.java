@@ -18,6 +18,7 @@ public final class RecordRelease {
   static final String ONE_NODE = "one-node.zip";
   static final String THREE_STOPPED = "three-nodes-stopped.zip";
   static final String THREE_KILLED = "three-nodes-killed.zip";
+  static final String TIERED_NODE = "tiered-node.zip";
   static final String EMBEDDED_CLOSED = "embedded-log-closed.zip";
   static final String EMBEDDED_UNCLOSED = "embedded-log-unclosed.zip";
   static final String JOURNAL = "journal.zip";
@@ -95,6 +96,9 @@ public final class RecordRelease {
     record(
         THREE_KILLED,
         (scratch, file) -> ClusterFixtureWriter.write(scratch, 3, Ending.KILLED, file));
+    if (FeatureLevels.highest() >= 7) {
+      record(TIERED_NODE, ClusterFixtureWriter::writeTiered);
+    }
   }
 
   private void record(String name, Recorder recorder) throws Exception {

@@ -67,14 +67,7 @@ final class StoredClusterTest {
   @MethodSource("oneNodeReleases")
   void opensOneNode(Release release) throws Exception {
     expected.addAll(Fixture.unpack(release.file(RecordRelease.ONE_NODE), directory));
-    List<String> start = new ArrayList<>(List.of("start", "--cluster", "127.0.0.1:0"));
-    start.addAll(List.of("--kafka", "127.0.0.1:0", "--walrus", "127.0.0.1:0"));
-    start.addAll(List.of("--data-dir", directory.resolve("node-1").toString()));
-    NO_EXPIRY.forEach((key, value) -> start.addAll(List.of("--set", key + "=" + value)));
-    if (Files.exists(directory.resolve(ClusterFixtureWriter.SECOND_DISK))) {
-      start.addAll(List.of("--set", ClusterFixtureWriter.twoDisks(directory)));
-    }
-    try (FloeProcess node = FloeProcess.floe(start)) {
+    try (FloeProcess node = startOneNode(directory)) {
       JsonNode ready = node.awaitReady();
       checkAndExtend(List.of(ready.path("kafka").asText()));
       String cursor = select(expected, line("commit", WALRUS_GROUP)).getFirst().get(3);
@@ -84,6 +77,66 @@ final class StoredClusterTest {
       node.terminate();
       assertThat(node.awaitExit()).as("exit code after SIGTERM; %s", node.errors()).isZero();
     }
+  }
+
+  private static FloeProcess startOneNode(Path directory, String... options) throws IOException {
+    List<String> start = new ArrayList<>(List.of("start", "--cluster", "127.0.0.1:0"));
+    start.addAll(List.of("--kafka", "127.0.0.1:0", "--walrus", "127.0.0.1:0"));
+    start.addAll(List.of("--data-dir", directory.resolve("node-1").toString()));
+    NO_EXPIRY.forEach((key, value) -> start.addAll(List.of("--set", key + "=" + value)));
+    if (Files.exists(directory.resolve(ClusterFixtureWriter.SECOND_DISK))) {
+      start.addAll(List.of("--set", ClusterFixtureWriter.twoDisks(directory)));
+    }
+    start.addAll(List.of(options));
+    return FloeProcess.floe(start);
+  }
+
+  @ParameterizedTest
+  @MethodSource("tieredReleases")
+  @Tag("full")
+  void opensATieredNode(Release release) throws Exception {
+    try (FloeProcess node = startOneNode(directory, "--config", unpackTiered(release))) {
+      checkAndExtend(List.of(node.awaitReady().path("kafka").asText()));
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("tieredReleases")
+  void restoresFromAnObjectStore(Release release) throws Exception {
+    String config = unpackTiered(release);
+    Path restored = directory.resolve("restored");
+    FloeProcess.run(
+        List.of(
+            "cluster",
+            "restore",
+            "--config",
+            config,
+            "--data-dir",
+            restored.resolve("node-1").toString(),
+            "--node-id",
+            "1",
+            "--accept-loss"));
+
+    try (FloeProcess node = startOneNode(restored, "--config", config);
+        KafkaClients kafka = new KafkaClients(node.awaitReady().path("kafka").asText())) {
+      // A restored cluster has a new id, and no transactional ids.
+      expected.removeIf(line -> line.matches("(cluster|producer) .*"));
+      expected.add(line("cluster", Await.result(kafka.admin().describeCluster().clusterId())));
+      checkContents(kafka);
+      checkTimeIndex(kafka);
+    }
+  }
+
+  static List<Release> tieredReleases() throws IOException {
+    return Release.with(RecordRelease.TIERED_NODE);
+  }
+
+  /// Returns a configuration file that names the object store.
+  private String unpackTiered(Release release) throws IOException {
+    expected.addAll(Fixture.unpack(release.file(RecordRelease.TIERED_NODE), directory));
+    String url =
+        "floe.tiering.url = \"file://%s\"".formatted(directory.resolve(ClusterFixtureWriter.STORE));
+    return Files.writeString(directory.resolve("floe.conf"), url).toString();
   }
 
   @ParameterizedTest

@@ -14,7 +14,9 @@ import io.floe.api.group.Groups;
 import io.floe.api.group.Membership;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
+import io.floe.api.security.AccessDeniedException;
 import io.floe.model.security.Resource;
+import io.floe.model.security.ResourceType;
 import io.floe.model.transaction.ProducerIdentity;
 import java.util.Map;
 import java.util.Objects;
@@ -94,6 +96,13 @@ public final class GuardedGroups implements Groups {
                 guard
                     .needOnTopics(caller, DESCRIBE, topics(membership.assignment()))
                     .then(() -> CompletableFuture.completedStage(membership)));
+  }
+
+  @Override
+  public CompletionStage<byte[]> exportOffsets(int partition) {
+    return CompletableFuture.failedStage(
+        new AccessDeniedException(
+            ResourceType.CLUSTER, "only the node itself exports group offsets"));
   }
 
   @Override

@@ -27,6 +27,7 @@ import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.CompactionAdmin;
 import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.admin.SecurityAdmin;
+import io.floe.api.admin.TieringAdmin;
 import io.floe.api.admin.TopicChange;
 import io.floe.api.admin.TopicSpec;
 import io.floe.api.group.CommittedOffset;
@@ -102,6 +103,7 @@ class GuardRulesTest {
           Admin.class,
           SecurityAdmin.class,
           CompactionAdmin.class,
+          TieringAdmin.class,
           Log.class,
           PartitionLog.class,
           Groups.class,
@@ -113,13 +115,15 @@ class GuardRulesTest {
       Set.of("Admin.replicas", "GroupAdmin.list", "Transactions.list");
 
   /// No ACL grants these.
-  private static final Set<String> NODE_ONLY = Set.of("PartitionLog.appendMarker");
+  private static final Set<String> NODE_ONLY =
+      Set.of("PartitionLog.appendMarker", "Groups.exportOffsets");
 
   /// These need no right. They return another guarded interface, or what a listener routes by, or
   /// the positions of a partition that the caller was allowed to obtain.
   private static final Map<String, String> OPEN =
       Map.of(
-          "Admin", "security compaction isLagging",
+          "Admin", "security compaction tiering isLagging",
+          "TieringAdmin", "isConfigured",
           "Log",
               "nodeId metadata onMetadataChange awaitMetadata isLive leader nativeAddress refusals",
           "PartitionLog",
@@ -232,6 +236,19 @@ class GuardRulesTest {
                   a -> a.admin().compaction().start(a.me, ID, Set.of(), 1, false))
               .needs(DELETE, TOPIC)
               .audits("compact-topic"),
+          report("TieringAdmin.status", a -> a.admin().tiering().status(a.me)),
+          report("TieringAdmin.verification", a -> a.admin().tiering().verification(a.me)),
+          new Rule(
+                  "TieringAdmin.startVerification",
+                  a -> a.admin().tiering().startVerification(a.me, true))
+              .needs(ALTER, CLUSTER)
+              .audits("verify-objects"),
+          new Rule("TieringAdmin.unpin", a -> a.admin().tiering().unpin(a.me, "other", false))
+              .superUser()
+              .audits("unpin-cluster"),
+          new Rule("TieringAdmin.retire", a -> a.admin().tiering().retire(a.me, "other", false))
+              .superUser()
+              .audits("retire-cluster"),
           report("Admin.cluster", a -> a.admin().cluster(a.me)),
           report("Admin.health", a -> a.admin().health(a.me)),
           report("Admin.upgradeStatus", a -> a.admin().upgradeStatus(a.me)),
@@ -556,6 +573,7 @@ class GuardRulesTest {
                     GuardedAdmin.class,
                     GuardedSecurityAdmin.class,
                     GuardedCompactionAdmin.class,
+                    GuardedTieringAdmin.class,
                     GuardedLog.class,
                     GuardedPartition.class,
                     GuardedGroups.class,

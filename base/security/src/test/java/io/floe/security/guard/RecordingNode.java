@@ -8,6 +8,7 @@ import io.floe.api.admin.Admin;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.CompactionAdmin;
 import io.floe.api.admin.SecurityAdmin;
+import io.floe.api.admin.TieringAdmin;
 import io.floe.api.admin.TrimResult;
 import io.floe.api.admin.VerificationReport;
 import io.floe.api.group.GroupAdmin;
@@ -103,6 +104,10 @@ final class RecordingNode implements LogService, AutoCloseable {
     results.put("Admin.security", recording(SecurityAdmin.class));
     results.put("Admin.compaction", recording(CompactionAdmin.class));
     results.put("CompactionAdmin.start", AdminResult.DONE);
+    results.put("Admin.tiering", recording(TieringAdmin.class));
+    for (String change : List.of("startVerification", "unpin", "retire")) {
+      results.put("TieringAdmin." + change, AdminResult.DONE);
+    }
     results.put("Admin.deleteRecords", Map.of(PARTITION, new TrimResult.Trimmed(5)));
     results.put(
         "Admin.verifyReplicas", new VerificationReport("run", true, 0, 0, 0, 0, List.of(), 0));

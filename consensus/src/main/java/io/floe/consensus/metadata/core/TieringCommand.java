@@ -1,14 +1,24 @@
 package io.floe.consensus.metadata.core;
 
 import io.floe.model.ObjectKey;
+import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.RemoteSegment;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TieringState;
+import java.util.Collection;
 import java.util.List;
+import java.util.stream.Gatherers;
 
 /// A command of tiered storage. Of a list of items, those that do not fit are left out; the command
 /// is refused if none fits. Source: ADR 57.
 public sealed interface TieringCommand extends MetadataCommand {
+  /// Splits items into lists that fit one command each.
+  static <T> List<List<T>> batches(Collection<T> items) {
+    return items.stream()
+        .gather(Gatherers.<T>windowFixed(MetadataLimits.TIERING_ITEMS_MAX))
+        .toList();
+  }
+
   /// Records the objects of sealed segments, each partition's in offset order. An object replaces
   /// only a damaged one. Its key names the segment.
   record CommitUploads(List<RemoteSegment.Uploaded> objects) implements TieringCommand {

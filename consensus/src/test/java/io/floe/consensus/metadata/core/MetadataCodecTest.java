@@ -496,9 +496,9 @@ class MetadataCodecTest {
 
   @Test
   void refusesWhatANewerProgramWrote() {
-    assertThatThrownBy(() -> MetadataCodec.decode(new byte[] {11, 1, 0, 0}))
+    assertThatThrownBy(() -> MetadataCodec.decode(new byte[] {12, 1, 0, 0}))
         .isInstanceOf(MalformedBytes.class)
-        .hasMessage("metadata of format version 11; this program reads versions 1 to 10");
+        .hasMessage("metadata of format version 12; this program reads versions 1 to 11");
     assertThatThrownBy(() -> CommandCodec.decode(new byte[] {0, 1, 0, 0}))
         .isInstanceOf(MalformedBytes.class);
     assertThatThrownBy(() -> new MetadataSnapshot.Assembler().add(new byte[] {11, 1}))

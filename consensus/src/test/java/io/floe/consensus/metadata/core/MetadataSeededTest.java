@@ -46,7 +46,7 @@ class MetadataSeededTest {
     assertThat(eventKinds)
         .hasSize(
             MetadataEvent.class.getPermittedSubclasses().length
-                - 2
+                - 3 // The simulation of tiered storage does the same with its events.
                 + MetadataEvent.CompactionEvent.class.getPermittedSubclasses().length
                 + MetadataEvent.SecurityEvent.class.getPermittedSubclasses().length);
     assertThat(refusals)

@@ -362,7 +362,7 @@ final class AdminClientTest {
         .containsExactly(Map.entry("retention.bytes", "1000"));
     var refused = replaceConfigs("remote.storage.enable", "true");
     assertThat(Errors.forCode(refused.errorCode())).isEqualTo(Errors.INVALID_CONFIG);
-    assertThat(refused.errorMessage()).contains("remote.storage.enable").contains("not supported");
+    assertThat(refused.errorMessage()).contains("remote.storage.enable", "set floe.tiering.url");
     assertThat(fixture.log.topic("t").configs()).as("all or none").hasSize(1);
   }
 

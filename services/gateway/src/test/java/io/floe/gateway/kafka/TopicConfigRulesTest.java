@@ -93,10 +93,8 @@ final class TopicConfigRulesTest {
         .isEqualTo(
             Map.of(
                 "cleanup.policy", List.of(""),
-                "remote.storage.enable", List.of("true", " TRUE "),
                 "segment.bytes", List.of("1024"),
                 "unclean.leader.election.enable", List.of("true", " TRUE ")));
-    assertThat(RULES.problem("remote.storage.enable", "true")).contains("no tiered storage");
     assertThat(RULES.problem("unclean.leader.election.enable", "true")).contains("force-seal");
   }
 

@@ -236,6 +236,84 @@ paths:
               schema: {$ref: "#/components/schemas/Verification"}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/tiering:
+    get:
+      tags: [Cluster]
+      operationId: getTiering
+      summary: Get the upload backlog, the restore points and the pins
+      responses:
+        "200":
+          description: Tiered storage as this node sees it.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Tiering"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/tiering/verification:
+    get:
+      tags: [Cluster]
+      operationId: getObjectVerification
+      summary: Get this node's latest verification of the object store
+      responses:
+        "200":
+          description: Its progress or result.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ObjectVerification"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [Cluster]
+      operationId: verifyObjects
+      summary: Check that the object store has every object that the cluster needs
+      description: A damaged object is uploaded again if its segment still has replicas.
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/ObjectVerificationRequest"}
+      responses:
+        "202":
+          description: It has started on this node.
+          headers:
+            Location: {schema: {type: string}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ObjectVerification"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/tiering/pins/{cluster}:
+    delete:
+      tags: [Cluster]
+      operationId: unpinCluster
+      summary: Stop keeping objects for a cluster that was restored from this one
+      description: That cluster loses records. Refused with 409 while it writes restore points.
+      parameters:
+        - {name: cluster, in: path, required: true, description: The other cluster's id., schema: {type: string}}
+        - $ref: "#/components/parameters/dryRun"
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/tiering/retired/{cluster}:
+    put:
+      tags: [Cluster]
+      operationId: retireCluster
+      summary: Sweep the objects of a dead, related cluster
+      description: It can no longer be restored. Refused with 409 while it writes restore points.
+      parameters:
+        - {name: cluster, in: path, required: true, description: The other cluster's id., schema: {type: string}}
+        - $ref: "#/components/parameters/dryRun"
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
   /v1/losses:
     get:
       tags: [Cluster]
@@ -615,6 +693,23 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/SegmentPage"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/topics/{topic}/tiers:
+    get:
+      tags: [Topics]
+      operationId: getTiers
+      summary: Get how much of a topic is in the object store
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: The sums, and the partitions by number.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Tiers"}
         default: {$ref: "#/components/responses/Problem"}
 
   /v1/topics/{topic}/compaction:
@@ -2054,13 +2149,14 @@ components:
     Topic:
       type: object
       required:
-        [name, id, internal, compacted, sparse, partitions, replicationFactor, replicas, configs,
-         authorizedOperations]
+        [name, id, internal, compacted, sparse, tiered, partitions, replicationFactor, replicas,
+         configs, authorizedOperations]
       properties:
         name: {type: string}
         id: {type: string, nullable: true, description: Null in a dry run.}
         internal: {type: boolean}
         compacted: {type: boolean, description: Compaction applies to it.}
+        tiered: {type: boolean, description: Its segments may be in the object store.}
         sparse:
           type: boolean
           description: >-
@@ -2277,11 +2373,102 @@ components:
           items: {type: integer}
           description: If absent, all partitions to which the operation applies.
 
+    Tiering:
+      type: object
+      required:
+        [clusterId, url, problem, topics, remoteSegments, remoteBytes, evictedBytes,
+         backlogSegments, points, behind, lastSweepAt, pins, ancestors, retired]
+      properties:
+        clusterId: {type: string}
+        url: {type: string, nullable: true, description: "Null if this node has no object store."}
+        problem: {type: string, nullable: true, description: "Why this node cannot tier."}
+        topics: {type: integer, description: "How many are tiered."}
+        remoteSegments: {type: integer, format: int64}
+        remoteBytes: {type: integer, format: int64}
+        evictedBytes: {type: integer, format: int64, description: "Bytes that only the object store has."}
+        backlogSegments: {type: integer, format: int64}
+        points: {type: array, items: {$ref: "#/components/schemas/RestorePoint"}, description: "Oldest first."}
+        behind: {type: array, items: {type: string}, description: "Up to 100 partitions that the newest point has in part."}
+        lastSweepAt: {type: integer, format: int64, nullable: true}
+        pins: {type: array, items: {type: string}, description: "The clusters for which objects are kept."}
+        ancestors: {type: array, items: {type: string}, description: "The clusters that this one was restored from."}
+        retired: {type: array, items: {type: string}}
+
+    RestorePoint:
+      type: object
+      required:
+        [number, takenAt, sizeBytes, partitionsBehind]
+      properties:
+        number: {type: integer, format: int64}
+        takenAt: {type: integer, format: int64, description: "It has what was committed before."}
+        sizeBytes: {type: integer}
+        partitionsBehind: {type: integer}
+
+    ObjectVerificationRequest:
+      type: object
+      properties:
+        deep: {type: boolean, description: "Also download every object and verify its checksums."}
+
+    ObjectVerification:
+      type: object
+      required:
+        [startedAt, deep, running, objects, bytes, damaged, damage, problem]
+      properties:
+        startedAt: {type: integer, format: int64}
+        deep: {type: boolean}
+        running: {type: boolean}
+        objects: {type: integer, format: int64}
+        bytes: {type: integer, format: int64}
+        damaged: {type: integer, format: int64}
+        damage: {type: array, items: {$ref: "#/components/schemas/DamagedObject"}, description: "The first 100."}
+        problem: {type: string, nullable: true, description: "Why the run could not finish."}
+
+    DamagedObject:
+      type: object
+      required:
+        [topic, partition, baseOffset, endOffset, key, repairable, problem]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        baseOffset: {type: integer, format: int64}
+        endOffset: {type: integer, format: int64}
+        key: {type: string}
+        repairable: {type: boolean, description: "Its segment still has replicas."}
+        problem: {type: string}
+
+    Tiers:
+      type: object
+      required:
+        [tiered, remoteBytes, evictedBytes, backlogSegments, items, next, total]
+      properties:
+        tiered: {type: boolean}
+        remoteBytes: {type: integer, format: int64}
+        evictedBytes: {type: integer, format: int64}
+        backlogSegments: {type: integer, format: int64}
+        items: {type: array, items: {$ref: "#/components/schemas/PartitionTiers"}}
+        next: {type: string, nullable: true}
+        total: {type: integer}
+
+    PartitionTiers:
+      type: object
+      required:
+        [partition, logStartOffset, localStartOffset, uploadedEndOffset, remoteSegments,
+         remoteBytes, evictedBytes, backlogSegments]
+      properties:
+        partition: {type: integer}
+        logStartOffset: {type: integer, format: int64}
+        localStartOffset: {type: integer, format: int64, description: "Nothing is evicted from here on."}
+        uploadedEndOffset: {type: integer, format: int64, description: "Everything below it is uploaded."}
+        remoteSegments: {type: integer, format: int64}
+        remoteBytes: {type: integer, format: int64}
+        evictedBytes: {type: integer, format: int64}
+        backlogSegments: {type: integer}
+
     Segment:
       type: object
       required:
-        [partition, id, epoch, state, damaged, rewritten, baseOffset, endOffset, writer, sealer,
-         ackQuorum, sizeBytes, maxTimestamp, replicas]
+        [partition, id, epoch, state, damaged, rewritten, tier, baseOffset, endOffset, writer,
+         sealer, ackQuorum, sizeBytes, maxTimestamp, replicas]
       properties:
         partition: {type: integer}
         id: {type: integer, format: int64}
@@ -2289,6 +2476,11 @@ components:
         state: {type: string, enum: [open, sealing, sealed]}
         damaged: {type: boolean, description: Some of its records cannot be read on any replica.}
         rewritten: {type: boolean, description: "Compaction wrote it, so offsets may have no record."}
+        tier:
+          type: string
+          enum: [local, both, remote, archive]
+          description: >-
+            Whether it has replicas, an object or both. An archive stands for many remote segments.
         baseOffset: {type: integer, format: int64}
         endOffset:
           type: integer

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// prints what they went through; a hundred or more must have gone through everything. Many seeds
 /// run on all processors, and the first of them that broke a promise is the one told of. `--raft`
 /// runs the metadata group instead of a partition, `--cluster` the data plane of a whole cluster.
-/// `--scale` is [ScaleCommand].
+/// `--scale` is [ScaleCommand], and `--tiering` is [TieringSeeds].
 ///
 /// Options: `--steps N` (default 3000; 12000 with `--compaction`) before the calm, `--crash-at N`
 /// (of a partition only), `--bug NAME` (see [PlantedBug], [RaftBug], [ClusterBug],
@@ -57,7 +57,9 @@ public final class SimulationCommand {
           + " | --single-replica | --assignments | --moving-producers | --hard-seals"
           + " | --crash-signals | --transactions]"
           + " [--compaction]\n       "
-          + ScaleCommand.OPTIONS;
+          + ScaleCommand.OPTIONS
+          + "\n       "
+          + TieringSeeds.OPTIONS;
 
   /// So many seeds must have gone through everything.
   private static final int SEEDS_OF_A_SET = 100;
@@ -99,6 +101,9 @@ public final class SimulationCommand {
   public static int run(String[] args, PrintStream out) {
     if (Arrays.asList(args).contains("--scale")) {
       return ScaleCommand.run(args, out);
+    }
+    if (Arrays.asList(args).contains("--tiering")) {
+      return TieringSeeds.run(args, out);
     }
     SimulationCommand command = new SimulationCommand(out);
     try {

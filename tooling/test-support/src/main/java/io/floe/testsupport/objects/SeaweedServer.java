@@ -5,6 +5,10 @@ import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,8 +30,10 @@ public final class SeaweedServer implements AutoCloseable {
 
   private final Process process;
   private final int port;
+  private final int filerPort;
 
-  private SeaweedServer(Process process, int port) {
+  private SeaweedServer(Process process, int port, int filerPort) {
+    this.filerPort = filerPort;
     this.process = process;
     this.port = port;
   }
@@ -86,7 +92,9 @@ public final class SeaweedServer implements AutoCloseable {
     // Neither a proxy nor the user's own credentials may reach it.
     builder.environment().keySet().retainAll(List.of("PATH"));
     builder.environment().put("TMPDIR", directory.toString());
-    SeaweedServer server = new SeaweedServer(builder.start(), ports.get(ports.size() - 2));
+    SeaweedServer server =
+        new SeaweedServer(
+            builder.start(), ports.get(ports.size() - 2), ports.get(ports.size() - 4));
     boolean isUp = false;
     try {
       Waits.eventually(() -> !server.process.isAlive() || server.isListening());
@@ -107,6 +115,23 @@ public final class SeaweedServer implements AutoCloseable {
       return socket.isConnected();
     } catch (IOException e) {
       return false;
+    }
+  }
+
+  /// A bucket is a directory of the filer.
+  public void createBucket(String name) throws IOException, InterruptedException {
+    HttpRequest request =
+        HttpRequest.newBuilder(
+                URI.create("http://127.0.0.1:" + filerPort + "/buckets/" + name + "/"))
+            .POST(HttpRequest.BodyPublishers.noBody())
+            .build();
+    HttpResponse<String> response =
+        HttpClient.newBuilder()
+            .proxy(HttpClient.Builder.NO_PROXY)
+            .build()
+            .send(request, HttpResponse.BodyHandlers.ofString());
+    if (response.statusCode() != 201) {
+      throw new IOException("bucket " + name + " was not created: " + response.body());
     }
   }
 

@@ -52,6 +52,7 @@ final class TopicRoutes {
       boolean internal,
       boolean compacted,
       boolean sparse,
+      boolean tiered,
       int partitions,
       int replicationFactor,
       int replicas,
@@ -68,6 +69,7 @@ final class TopicRoutes {
               && !topic.isInternal()
               && state.featureLevel().isAtLeast(FeatureLevel.COMPACTION),
           topic.partitions().stream().anyMatch(each -> each.compaction().generation() > 0),
+          topic.isTiered(),
           topic.partitions().size(),
           topic.replicationFactor(),
           topic.copies(state.takerCount()),
@@ -83,6 +85,7 @@ final class TopicRoutes {
           spec.preview(state).config(TopicConfigs.CLEANUP_POLICY).contains("compact")
               && state.featureLevel().isAtLeast(FeatureLevel.COMPACTION),
           false,
+          spec.preview(state).isTiered(),
           spec.partitions(),
           spec.replicationFactor(),
           Math.clamp(state.takerCount(), 1, spec.replicationFactor()),

@@ -23,9 +23,10 @@ const REPLICA_STATES = /** @type {const} */ ({
 });
 
 /** @param {Segment} segment */
-export function segmentBadge({ state, damaged, rewritten }) {
+export function segmentBadge({ state, damaged, rewritten, tier }) {
   if (damaged) return badge('critical', 'Damaged');
   if (state === 'sealing') return badge('warning', 'Sealing');
+  if (tier === 'remote' || tier === 'archive') return badge('neutral', tier === 'remote' ? 'Evicted' : 'Archive', 'lock');
   return state === 'open' ? badge('info', 'Open', 'pen') : badge('neutral', rewritten ? 'Rewritten' : 'Sealed', 'lock');
 }
 

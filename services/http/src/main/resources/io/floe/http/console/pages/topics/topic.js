@@ -1,4 +1,4 @@
-// One topic: its key figures, and tabs for records, partitions, compaction, groups and settings.
+// One topic: its key figures, and tabs for records, partitions, compaction, tiers, groups and settings.
 
 import { api } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
@@ -17,6 +17,7 @@ import { recordBrowser } from '../records/browser.js';
 import { compactionFigure, compactionTab, compactNow } from './compaction.js';
 import { addPartitions, deleteTopic } from './dialogs.js';
 import { settingsTab } from './settings.js';
+import { tiersTab } from './tiers.js';
 
 /** @import { Child } from '../../lib/dom.js' */
 /** @import { View } from '../../lib/location.js' */
@@ -26,6 +27,7 @@ const TABS = {
   records: { label: 'Records', show: recordBrowser },
   partitions: { label: 'Partitions', show: partitionsTab },
   compaction: { label: 'Compaction', show: compactionTab },
+  tiers: { label: 'Tiers', show: tiersTab },
   groups: { label: 'Groups', show: groupsTab },
   settings: { label: 'Settings', show: settingsTab },
 };
@@ -54,8 +56,8 @@ export function topicPage(view, name, tab) {
   /** @param {string} each */
   const address = (each) => href(each === 'records' ? ['topics', name] : ['topics', name, each]);
   const body = h('div', { class: 'stack' },
-    whenLoaded(poll, ({ compacted }) => tabs(address(tab), Object.entries(TABS)
-      .filter(([each]) => each !== 'compaction' || compacted || each === tab)
+    whenLoaded(poll, ({ compacted, tiered }) => tabs(address(tab), Object.entries(TABS)
+      .filter(([each]) => each === tab || ((each !== 'compaction' || compacted) && (each !== 'tiers' || tiered)))
       .map(([each, { label }]) => [label, address(each)]))));
   // The tab holds typed text, so it is built once and not with each poll.
   let isBuilt = false;

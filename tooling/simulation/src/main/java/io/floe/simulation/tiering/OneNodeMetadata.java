@@ -1,0 +1,150 @@
+package io.floe.simulation.tiering;
+
+import io.floe.consensus.BrokenInvariant;
+import io.floe.consensus.metadata.core.CommandCodec;
+import io.floe.consensus.metadata.core.Decision;
+import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.consensus.metadata.core.MetadataMachine;
+import io.floe.consensus.metadata.core.TieringCommand;
+import io.floe.consensus.metadata.quorum.ClusterId;
+import io.floe.consensus.raft.core.Membership;
+import io.floe.consensus.recovery.MetadataCopy;
+import io.floe.consensus.tiering.TieringException;
+import io.floe.consensus.tiering.TieringHost;
+import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
+import io.floe.model.ProcessIncarnation;
+import io.floe.model.StoreIncarnation;
+import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.SegmentRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The metadata of a cluster with one node, whose commands take effect at once.
+final class OneNodeMetadata implements TieringHost {
+  static final NodeRecord NODE =
+      new NodeRecord(
+          new NodeId(1),
+          new StoreIncarnation(1),
+          new ProcessIncarnation(1),
+          "localhost",
+          9092,
+          null);
+
+  /// Sees each step.
+  interface Observer {
+    void applied(MetadataState before, List<MetadataEvent> events, MetadataState after);
+  }
+
+  private final LongSupplier clockMillis;
+  private final Random random;
+  private final TieringBug bug;
+  private MetadataState state = MetadataState.EMPTY;
+  private Observer observer = (_, _, _) -> {};
+
+  OneNodeMetadata(long seed, LongSupplier clockMillis, TieringBug bug) {
+    this.clockMillis = clockMillis;
+    this.bug = bug;
+    random = new Random(seed);
+    require(
+        new MetadataCommand.FoundCluster(
+            ClusterId.of(new UUID(random(), -1)), FeatureLevel.HIGHEST));
+    require(new MetadataCommand.RegisterNode(NODE));
+  }
+
+  void observe(Observer wanted) {
+    observer = wanted;
+  }
+
+  TopicId create(String name, int partitions, Map<String, String> configs) {
+    TopicId id = new TopicId(new UUID(random(), random()));
+    require(new MetadataCommand.CreateTopic(id, name, partitions, 1, new TreeMap<>(configs)));
+    return id;
+  }
+
+  PartitionRecord partition(PartitionId id) {
+    return Objects.requireNonNull(state.partition(id));
+  }
+
+  void roll(PartitionId id, long endOffset) {
+    SegmentRecord last = partition(id).last();
+    require(
+        new MetadataCommand.SealAndOpen(
+            List.of(
+                new MetadataCommand.SealAndOpenItem(
+                    id,
+                    last.id(),
+                    0,
+                    endOffset,
+                    random(),
+                    false,
+                    last.replicas(),
+                    true,
+                    last.writer(),
+                    last.replicas(),
+                    1))));
+  }
+
+  void require(MetadataCommand command) {
+    String refusal = apply(command);
+    if (refusal != null) {
+      throw new BrokenInvariant("the command is valid", refusal);
+    }
+  }
+
+  /// Returns the refusal, or null.
+  @Nullable String apply(MetadataCommand command) {
+    switch (bug.decide(state, CommandCodec.decode(CommandCodec.encode(command)))) {
+      case Decision.Refused refused -> {
+        return refused.refusal().message();
+      }
+      case Decision.Accepted accepted -> {
+        MetadataState before = state;
+        for (MetadataEvent event : accepted.events()) {
+          state = MetadataMachine.apply(state, event);
+        }
+        observer.applied(before, accepted.events(), state);
+        return null;
+      }
+    }
+  }
+
+  @Override
+  public MetadataState metadata() {
+    return state;
+  }
+
+  @Override
+  public MetadataCopy confirmedMetadata() {
+    return new MetadataCopy(state.version(), 1, Membership.NONE, state);
+  }
+
+  @Override
+  public void commit(TieringCommand command) throws TieringException {
+    String refusal = apply(command);
+    if (refusal != null) {
+      throw new TieringException(refusal);
+    }
+  }
+
+  @Override
+  public long nowMillis() {
+    return clockMillis.getAsLong();
+  }
+
+  @Override
+  public long random() {
+    return random.nextLong();
+  }
+}
