@@ -212,7 +212,7 @@ public final class ClusterRestore {
           }
         };
     MetadataState state = copy.state();
-    for (TieringCommand command : ObjectAudit.run(bucket, state, listener)) {
+    for (TieringCommand command : ObjectAudit.run(bucket, state, copy::state, listener)) {
       if (MetadataMachine.decide(state, command)
           instanceof Decision.Accepted(List<MetadataEvent> events)) {
         for (MetadataEvent event : events) {

@@ -51,7 +51,7 @@ final class ObjectVerifier implements Runnable, ObjectAudit.Listener {
     String failure = null;
     try {
       for (TieringCommand command :
-          ObjectAudit.run(tier.bucket, host.confirmedMetadata().state(), this)) {
+          ObjectAudit.run(tier.bucket, host.confirmedMetadata().state(), host::metadata, this)) {
         host.commit(command);
       }
     } catch (TieringException e) {

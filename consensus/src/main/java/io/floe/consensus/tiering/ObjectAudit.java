@@ -8,10 +8,16 @@ import io.floe.model.metadata.RemoteSegment;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /// Compares the objects that the metadata lists with a listing of the store.
+///
+/// An audit can outlast sweeps, so an object counts as damaged only if the metadata still needs it
+/// afterwards.
 ///
 /// Thread-safety: none.
 public final class ObjectAudit {
@@ -24,21 +30,32 @@ public final class ObjectAudit {
     void damaged(SegmentRecord entry, String problem);
   }
 
+  private record Damage(SegmentRecord entry, String problem) {}
+
   private final Bucket bucket;
+  private final Supplier<MetadataState> metadata;
   private final Listener listener;
   private final LongSet listed = new LongSet();
   private final List<ObjectKey> damaged = new ArrayList<>();
   private final List<ObjectKey> cleared = new ArrayList<>();
 
-  private ObjectAudit(Bucket bucket, Listener listener) {
+  private ObjectAudit(Bucket bucket, Supplier<MetadataState> metadata, Listener listener) {
+    this.metadata = metadata;
     this.bucket = bucket;
     this.listener = listener;
   }
 
   /// Returns the commands that make the metadata agree with what was found.
-  public static List<TieringCommand> run(Bucket bucket, MetadataState state, Listener listener)
+  public static List<TieringCommand> run(
+      Bucket bucket, MetadataState state, Supplier<MetadataState> latest, Listener listener)
       throws TieringException {
-    ObjectAudit audit = new ObjectAudit(bucket, listener);
+    ObjectAudit audit =
+        new ObjectAudit(
+            bucket,
+            () ->
+                Collections.max(
+                    List.of(state, latest.get()), Comparator.comparingLong(MetadataState::version)),
+            listener);
     Catalog catalog = new Catalog(bucket);
     for (String owner : state.tiering().ancestors().plus(state.clusterId())) {
       bucket.list(
@@ -53,8 +70,9 @@ public final class ObjectAudit {
         for (SegmentRecord entry : partition.chain()) {
           RemoteSegment remote = entry.remote();
           if (remote != null
-              && audit.isIntact(entry, partition.logStartOffset()) == remote.isDamaged()) {
-            (remote.isDamaged() ? audit.cleared : audit.damaged).add(remote.key());
+              && audit.isIntact(entry, partition.logStartOffset(), entry.sealed().endOffset())
+              && remote.isDamaged()) {
+            audit.cleared.add(remote.key());
           }
         }
       }
@@ -67,22 +85,60 @@ public final class ObjectAudit {
     return commands;
   }
 
-  private boolean isIntact(SegmentRecord entry, long logStart) throws TieringException {
-    RemoteSegment remote = Objects.requireNonNull(entry.remote());
-    if (entry.sealed().endOffset() <= logStart) {
-      return true;
+  /// Checks the offsets of a chain entry between `from` and `to`.
+  private boolean isIntact(SegmentRecord entry, long from, long to) throws TieringException {
+    List<Damage> found = new ArrayList<>();
+    check(entry, from, to, found);
+    if (!found.isEmpty()) {
+      reportIfNeeded(Objects.requireNonNull(entry.remote()), found, to);
     }
-    if (!listed.contains(remote.key().nonce() + remote.objectBytes())) {
-      listener.damaged(entry, "the object is missing, or has another size");
-      return false;
+    return found.isEmpty();
+  }
+
+  private void reportIfNeeded(RemoteSegment remote, List<Damage> found, long to)
+      throws TieringException {
+    PartitionRecord now = metadata.get().partition(remote.key().partition());
+    if (now == null) {
+      return;
     }
-    boolean isIntact = true;
+    found.removeIf(each -> each.entry().sealed().endOffset() <= now.logStartOffset());
+    if (found.isEmpty()) {
+      return;
+    }
+    if (now.chain().stream()
+        .map(SegmentRecord::remote)
+        .anyMatch(each -> each != null && each.key().equals(remote.key()))) {
+      found.forEach(each -> listener.damaged(each.entry(), each.problem()));
+      if (!remote.isDamaged()) {
+        damaged.add(remote.key());
+      }
+    } else if (now.chain().getFirst().isArchive()) {
+      // The entry has moved into a newer archive, unless it was rewritten or uploaded again.
+      var _ =
+          isIntact(
+              now.chain().getFirst(),
+              Math.max(now.logStartOffset(), found.getFirst().entry().baseOffset()),
+              to);
+    }
+  }
+
+  private void check(SegmentRecord entry, long from, long to, List<Damage> found)
+      throws TieringException {
+    if (entry.sealed().endOffset() <= from || entry.baseOffset() >= to) {
+      return;
+    }
     try {
-      switch (remote) {
-        case RemoteSegment.Uploaded object -> listener.present(entry, object);
+      switch (Objects.requireNonNull(entry.remote())) {
+        case RemoteSegment.Uploaded object -> {
+          if (listed.contains(object.key().nonce() + object.objectBytes())) {
+            listener.present(entry, object);
+          } else {
+            found.add(new Damage(entry, "the object is missing, or has another size"));
+          }
+        }
         case RemoteSegment.Archived archive -> {
           for (SegmentRecord child : IndexPage.read(bucket, archive)) {
-            isIntact &= isIntact(child, logStart);
+            check(child, from, to, found);
           }
         }
       }
@@ -90,9 +146,7 @@ public final class ObjectAudit {
       if (!e.isDamage()) {
         throw e;
       }
-      listener.damaged(entry, String.valueOf(e.getMessage()));
-      return false;
+      found.add(new Damage(entry, String.valueOf(e.getMessage())));
     }
-    return isIntact;
   }
 }

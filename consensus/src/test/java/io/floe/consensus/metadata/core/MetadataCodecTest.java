@@ -501,9 +501,9 @@ class MetadataCodecTest {
         .hasMessage("metadata of format version 12; this program reads versions 1 to 11");
     assertThatThrownBy(() -> CommandCodec.decode(new byte[] {0, 1, 0, 0}))
         .isInstanceOf(MalformedBytes.class);
-    assertThatThrownBy(() -> new MetadataSnapshot.Assembler().add(new byte[] {11, 1}))
+    assertThatThrownBy(() -> new MetadataSnapshot.Assembler().add(new byte[] {12, 1}))
         .isInstanceOf(MalformedBytes.class)
-        .hasMessageContaining("version 11");
+        .hasMessageContaining("version 12");
     assertThatThrownBy(() -> MetadataCodec.decode(new byte[] {1, 77}))
         .isInstanceOf(MalformedBytes.class)
         .hasMessageContaining("unknown type 77");

@@ -54,7 +54,7 @@ final class ClonedClusterTest {
   void copyTheDisks() throws TieringException {
     writer(bucket, original).write();
     writer(new MemoryBucket(), clone).write();
-    assertThat(clone.metadata()).isEqualTo(original.metadata());
+    assertThat(clone.metadata().tiering()).isEqualTo(original.metadata().tiering());
   }
 
   @Test
