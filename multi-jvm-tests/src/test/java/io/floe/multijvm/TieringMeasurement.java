@@ -91,8 +91,8 @@ final class TieringMeasurement {
             "one consumer: local %.0f MiB/s, evicted %.0f MiB/s, ratio %.2f",
             local, remote, remote / local);
       }
-      measureProducers();
       measureMemory();
+      measureProducers();
     }
   }
 
@@ -163,7 +163,7 @@ final class TieringMeasurement {
   }
 
   private double metric(String series) throws IOException {
-    return HttpProbe.get("http://127.0.0.1:" + httpPort + "/metrics")
+    return HttpProbe.get("127.0.0.1:" + httpPort + "/metrics")
         .body()
         .lines()
         .filter(line -> line.startsWith(series + " "))
