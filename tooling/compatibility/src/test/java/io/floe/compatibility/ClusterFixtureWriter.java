@@ -135,14 +135,14 @@ final class ClusterFixtureWriter implements AutoCloseable {
       }
       long writtenMillis = System.currentTimeMillis();
       Await.until(
-          "everything to be evicted, and some later restore points",
+          "all but the newest segments to be evicted, and some later restore points",
           () ->
               new ObjectMapper()
                   .readTree(
                       FloeProcess.run(List.of("tiering", "status", "--json", "-b", bootstrap))
                           .getFirst()),
           status ->
-              status.get("evictedBytes").equals(status.get("remoteBytes"))
+              status.get("evictedBytes").asLong() > 0.9 * status.get("remoteBytes").asLong()
                   && status.at("/points/0/takenAt").asLong() > writtenMillis + 10_000);
     }
     end(Ending.STOPPED);

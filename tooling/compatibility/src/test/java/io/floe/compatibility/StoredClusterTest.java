@@ -55,7 +55,7 @@ final class StoredClusterTest {
 
   private static final boolean IS_FULL = Boolean.getBoolean("floe.test.full");
   private static final String FIRST_RELEASE = "f4bb073f";
-  private static final String LAST_RELEASE = "fd58c2eb";
+  private static final String LAST_RELEASE = "1afa5a52";
   private static final String APPEND_TIME = "message.timestamp.type=LogAppendTime";
 
   @TempDir private Path directory;

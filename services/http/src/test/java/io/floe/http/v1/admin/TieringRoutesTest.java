@@ -29,6 +29,9 @@ class TieringRoutesTest {
           .isTrue();
       api.send(201, "POST", "/v1/topics", TOPIC);
       api.produce("tiered", 0, 1);
+      Eventually.holds(
+          () -> assertThat(api.get("/v1/tiering").get("remoteSegments").asInt()).isOne());
+      api.produce("tiered", 0, 2);
 
       Eventually.holds(
           () ->
@@ -38,17 +41,17 @@ class TieringRoutesTest {
       JsonNode overview = api.get("/v1/tiering");
       assertThat(overview.get("evictedBytes").asLong())
           .isPositive()
-          .isEqualTo(api.get("/v1/topics/tiered/tiers").get("remoteBytes").asLong());
+          .isLessThan(api.get("/v1/topics/tiered/tiers").get("remoteBytes").asLong());
       assertThat(overview.get("points")).isNotEmpty();
       assertThat(api.get("/v1/topics/tiered/segments?partition=0").findValuesAsText("tier"))
-          .containsExactlyInAnyOrder("remote", "local");
+          .containsExactlyInAnyOrder("remote", "both", "local");
 
       String status =
           api.send(202, "POST", "/v1/tiering/verification", "{'deep': true}")
               .get("statusUrl")
               .asText();
       Eventually.holds(() -> assertThat(api.get(status).get("running").asBoolean()).isFalse());
-      assertThat(api.get(status).get("objects").asInt()).isOne();
+      assertThat(api.get(status).get("objects").asInt()).isEqualTo(2);
       assertThat(api.get(status).get("damage")).isEmpty();
 
       String own = overview.get("clusterId").asText();
