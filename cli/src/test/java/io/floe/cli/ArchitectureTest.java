@@ -53,7 +53,8 @@ final class ArchitectureTest {
               "cli",
               Set.of("api", "security", "actors", "server", "admin-client", "http", "storage")));
 
-  private static final Pattern LOCATION = Pattern.compile(".*/([a-z-]+)/target/(classes/|floe-).*");
+  private static final Pattern LOCATION =
+      Pattern.compile(".*/([a-z0-9-]+)/target/(classes/|floe-).*");
 
   private static final JavaClasses FLOE =
       new ClassFileImporter()
@@ -118,6 +119,11 @@ final class ArchitectureTest {
   @Test
   void onlyTheTransportUsesAeron() {
     onlyUsedBy("io.aeron..", "transport");
+  }
+
+  @Test
+  void onlyTheS3ModuleUsesTheAwsSdk() {
+    onlyUsedBy("software.amazon..", "s3");
   }
 
   @Test

@@ -110,11 +110,10 @@ final class PageTablesTest {
                 .toList());
   }
 
-  /// Without the two settings that accept only their default.
+  /// Without the setting that accepts only its default.
   private static Stream<TopicConfig> effectiveSettings() {
     return TopicConfigRules.highest().all().stream()
         .filter(TopicConfig::hasEffect)
-        .filter(config -> !config.equals(TopicConfigs.REMOTE_STORAGE_ENABLE))
         .filter(config -> !config.equals(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE));
   }
 

@@ -1,7 +1,6 @@
 package io.floe.actors.node;
 
 import io.floe.actors.tiering.StoreBucket;
-import io.floe.actors.tiering.TieringSettings;
 import io.floe.api.admin.MetadataBackup;
 import io.floe.consensus.raft.core.Membership;
 import io.floe.consensus.recovery.Inventory;
@@ -63,7 +62,7 @@ public final class ClusterRecovery implements AutoCloseable {
       String reason,
       boolean isVerified,
       boolean isDryRun,
-      @Nullable TieringSettings tiering) {
+      @Nullable ConfiguredStore tiering) {
     /// Without an object store.
     public Request(
         List<Path> dataDirs,
@@ -168,7 +167,7 @@ public final class ClusterRecovery implements AutoCloseable {
 
   /// The newest restore point lists objects that the survivors' metadata may not know.
   private static @Nullable MetadataCopy newerOf(
-      @Nullable MetadataCopy backup, TieringSettings tiering, List<Inventory> survivors)
+      @Nullable MetadataCopy backup, ConfiguredStore tiering, List<Inventory> survivors)
       throws RecoveryException {
     String clusterId =
         survivors.stream()
@@ -180,7 +179,7 @@ public final class ClusterRecovery implements AutoCloseable {
       throw new RecoveryException(
           "no directory belongs to a cluster: run 'floe cluster restore' instead");
     }
-    try (ObjectStore store = tiering.openStore()) {
+    try (ObjectStore store = tiering.settings.openStore()) {
       Catalog catalog = new Catalog(new StoreBucket(store));
       catalog.requireMarker(clusterId);
       RestorePoint point = catalog.newest(clusterId);

@@ -1,7 +1,6 @@
 package io.floe.actors.node;
 
 import io.floe.actors.tiering.StoreBucket;
-import io.floe.actors.tiering.TieringSettings;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
@@ -56,7 +55,7 @@ public final class ClusterRestore {
   /// @param clusterId null if the store has only one cluster
   /// @param point null for the newest
   public record Request(
-      TieringSettings tiering,
+      ConfiguredStore tiering,
       Path dataDir,
       int nodeId,
       @Nullable String clusterId,
@@ -84,7 +83,7 @@ public final class ClusterRestore {
       Function<RecoveryReport, Map<String, byte[]>> reports,
       Consumer<String> progress)
       throws RecoveryException {
-    try (ObjectStore store = request.tiering().openStore()) {
+    try (ObjectStore store = request.tiering().settings.openStore()) {
       requireNew(request.dataDir());
       return new ClusterRestore(request, store, progress).restore(reports);
     } catch (TieringException | RecoveryRefused e) {
@@ -158,14 +157,14 @@ public final class ClusterRestore {
     }
     throw new TieringException(
         newest.isEmpty()
-            ? request.tiering().url() + " has no restore point"
+            ? request.tiering().settings.url() + " has no restore point"
             : newest.entrySet().stream()
                 .map(each -> each.getKey() + " (newest point " + each.getValue() + ")")
                 .collect(
                     Collectors.joining(
                         ", ",
                         "choose with --cluster-id among the clusters in "
-                            + request.tiering().url()
+                            + request.tiering().settings.url()
                             + ": ",
                         "")));
   }

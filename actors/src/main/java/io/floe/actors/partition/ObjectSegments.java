@@ -39,6 +39,8 @@ public final class ObjectSegments {
     this.onDamaged = onDamaged;
   }
 
+  /// Reads from a store.
+  ///
   /// @param budgetBytes for blocks, footers and index pages
   /// @param executor makes the requests
   /// @param onDamaged gets the key of a chain entry in which a read has met new damage

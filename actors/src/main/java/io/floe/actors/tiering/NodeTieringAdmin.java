@@ -5,8 +5,8 @@ import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.ObjectVerification;
 import io.floe.api.admin.TieringAdmin;
 import io.floe.api.admin.TieringStatus;
+import io.floe.consensus.metadata.core.ClusterId;
 import io.floe.consensus.metadata.core.TieringCommand;
-import io.floe.consensus.metadata.quorum.ClusterId;
 import io.floe.consensus.tiering.Catalog;
 import io.floe.consensus.tiering.TieringException;
 import io.floe.model.metadata.FeatureLevel;
@@ -84,7 +84,7 @@ final class NodeTieringAdmin implements TieringAdmin {
 
   @Override
   public synchronized CompletionStage<AdminResult> startVerification(
-      Caller caller, boolean isDeep) {
+      Caller caller, boolean isDeep, boolean validateOnly) {
     ObjectVerification last = verifier == null ? null : verifier.report();
     if (last != null && last.running()) {
       return CompletableFuture.completedStage(
@@ -94,8 +94,10 @@ final class NodeTieringAdmin implements TieringAdmin {
                   AdminResult.Reason.CONFLICT,
                   "another kind of verification is running on this node"));
     }
-    verifier = new ObjectVerifier(tier, host, monitor, isDeep);
-    Thread.ofPlatform().daemon().name("floe-tiering-verify").start(verifier);
+    if (!validateOnly) {
+      verifier = new ObjectVerifier(tier, host, monitor, isDeep);
+      Thread.ofPlatform().daemon().name("floe-tiering-verify").start(verifier);
+    }
     return CompletableFuture.completedStage(AdminResult.DONE);
   }
 

@@ -3,7 +3,7 @@ package io.floe.cli.config;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigValue;
-import io.floe.actors.tiering.TieringSettings;
+import io.floe.actors.node.ConfiguredStore;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.ExitCodes;
@@ -63,8 +63,8 @@ public final class ConfigCommand {
       try (StandardOutput out = StandardOutput.open()) {
         print(configuration, out);
       }
-      TieringSettings tiering = configuration.tiering();
-      String problem = tiering == null ? null : tiering.storeProblem();
+      ConfiguredStore tiering = configuration.tiering();
+      String problem = tiering == null ? null : tiering.problem();
       if (problem != null) {
         throw CommandFailure.usage("floe.tiering: the object store cannot be used: " + problem);
       }

@@ -2,7 +2,7 @@ package io.floe.cli.config;
 
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
-import io.floe.actors.tiering.TieringSettings;
+import io.floe.actors.node.ConfiguredStore;
 import io.floe.cli.config.Setting.Source;
 import io.floe.cli.logging.LogSettings;
 import io.floe.cli.output.CommandFailure;
@@ -39,13 +39,13 @@ public final class NodeConfiguration {
   }
 
   /// Null without an object store.
-  public @Nullable TieringSettings tiering() {
-    return TieringSettings.of(server().config());
+  public @Nullable ConfiguredStore tiering() {
+    return ConfiguredStore.of(server().config());
   }
 
   /// Errors: a usage failure without an object store.
-  public TieringSettings requireTiering() {
-    TieringSettings tiering = tiering();
+  public ConfiguredStore requireTiering() {
+    ConfiguredStore tiering = tiering();
     if (tiering == null) {
       throw CommandFailure.usage("the configuration has no floe.tiering.url");
     }

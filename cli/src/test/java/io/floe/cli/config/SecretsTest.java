@@ -40,7 +40,10 @@ final class SecretsTest {
                     key -> !ConfigurationLoader.isWithoutEffect(key) && Secrets.isSecretName(key))
                 .toList();
 
-    assertThat(secretByName).as("a node has no secret in a setting").isEmpty();
+    // Its only valid value is aws-default, but it is where a key would be put by mistake.
+    assertThat(secretByName)
+        .as("a node has no secret in a setting")
+        .containsExactly("floe.tiering.s3.credentials");
     assertThat(Secrets.isSecretName("floe.security.first-user.password-file")).isFalse();
     assertThat(Secrets.isSecretName("floe.client.security.credentials.password")).isTrue();
   }

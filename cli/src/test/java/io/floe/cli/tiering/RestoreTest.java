@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.ClusterRecovery;
 import io.floe.actors.node.ClusterRestore;
+import io.floe.actors.node.ConfiguredStore;
 import io.floe.actors.node.NodeConfig;
 import io.floe.actors.node.RecoveryException;
-import io.floe.actors.tiering.TieringSettings;
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.TieringAdmin;
@@ -33,8 +33,8 @@ final class RestoreTest {
 
   @TempDir Path store;
 
-  private TieringSettings tiering() {
-    return TieringSettings.of(NodeConfig.of(ConfigFactory.parseString(TieredNode.settings(store))));
+  private ConfiguredStore tiering() {
+    return ConfiguredStore.of(NodeConfig.of(ConfigFactory.parseString(TieredNode.settings(store))));
   }
 
   private RecoveryReport restore(TieredNode into, String clusterId, boolean isDryRun)

@@ -237,7 +237,7 @@ final class TieredNode extends InProcessCluster {
 
   ObjectVerification verify(boolean isDeep) {
     TieringAdmin tiering = node(1).admin().tiering();
-    assertThat(tiering.startVerification(Caller.NODE, isDeep).toCompletableFuture().join())
+    assertThat(tiering.startVerification(Caller.NODE, isDeep, false).toCompletableFuture().join())
         .isEqualTo(AdminResult.DONE);
     Supplier<ObjectVerification> run =
         () -> tiering.verification(Caller.NODE).toCompletableFuture().join().orElseThrow();

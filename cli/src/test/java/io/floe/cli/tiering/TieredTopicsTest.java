@@ -6,6 +6,7 @@ import static io.floe.cli.tiering.TieredNode.numbers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.floe.actors.node.HostPort;
 import io.floe.api.Caller;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
@@ -14,13 +15,19 @@ import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.transaction.Isolation;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -30,6 +37,13 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -226,10 +240,40 @@ final class TieredTopicsTest {
         .singleElement()
         .satisfies(damage -> assertThat(store.resolve(damage.key())).isEqualTo(corrupt));
 
+    assertDamageIsReportedBesideABusyPartition();
+
     Files.write(corrupt, intact);
     assertThat(node.verify(false).damaged()).isZero();
     assertThat(node.findings()).doesNotContain("DATA_DAMAGED");
     assertThat(node.keys("fragile")).isEqualTo(numbers(0, 4));
+  }
+
+  /// The first fetch has records of `busy`, so it has no other reason to wait for the store.
+  private static void assertDamageIsReportedBesideABusyPartition() throws Exception {
+    node.create("busy", "remote.storage.enable", "false");
+    node.write("busy", 0, 1);
+    Map<TopicPartition, FetchRequest.PartitionData> parts = new LinkedHashMap<>();
+    for (String topic : List.of("busy", "fragile")) {
+      parts.put(
+          new TopicPartition(topic, 0),
+          new FetchRequest.PartitionData(
+              Uuid.ZERO_UUID, topic.equals("busy") ? 0 : 1, 0, 1 << 20, Optional.empty()));
+    }
+    short version = 12;
+    FetchRequest request = FetchRequest.Builder.forConsumer(version, 0, 1, parts).build(version);
+    RequestHeader header = new RequestHeader(ApiKeys.FETCH, version, "test", 1);
+    ByteBuffer bytes = request.serializeWithHeader(header);
+    HostPort address = HostPort.parse(node.bootstrap());
+    try (Socket socket = new Socket(address.host(), address.port())) {
+      DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+      out.writeInt(bytes.remaining());
+      out.write(Utils.toArray(bytes));
+      DataInputStream in = new DataInputStream(socket.getInputStream());
+      assertThat(
+              AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(in.readInt())), header)
+                  .errorCounts())
+          .containsEntry(Errors.CORRUPT_MESSAGE, 1);
+    }
   }
 
   @Test

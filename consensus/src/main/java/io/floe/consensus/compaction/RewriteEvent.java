@@ -17,7 +17,7 @@ public sealed interface RewriteEvent extends PassEvent {
 
   record Written(SegmentId output, long digest, long sizeBytes) implements RewriteEvent {}
 
-  /// @param object the output's, if the topic is tiered
+  /// The output's replicas were verified. It has an object if the topic is tiered.
   record Verified(SegmentId output, RemoteSegment.@Nullable Uploaded object)
       implements RewriteEvent {
     public Verified(SegmentId output) {

@@ -1,9 +1,9 @@
 package io.floe.consensus.recovery;
 
+import io.floe.consensus.metadata.core.ClusterId;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataInvariants;
 import io.floe.consensus.metadata.core.MetadataMachine;
-import io.floe.consensus.metadata.quorum.ClusterId;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Membership;
 import io.floe.model.NodeId;

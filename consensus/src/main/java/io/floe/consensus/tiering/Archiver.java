@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 ///
 /// Thread-safety: none.
 public final class Archiver {
+  /// The sizes of an archive's pages.
+  ///
   /// @param segmentsMin how many evicted segments are worth new pages
   /// @param pageEntries the most in one page
   public record Shape(int segmentsMin, int pageEntries) {

@@ -7,7 +7,7 @@ public interface Bucket {
 
   byte[] get(String key, int sizeBytes) throws TieringException;
 
-  /// @param prefix ends with `/`
+  /// Visits the objects below a prefix that ends with `/`.
   void list(String prefix, Visitor visitor) throws TieringException;
 
   void delete(String key) throws TieringException;

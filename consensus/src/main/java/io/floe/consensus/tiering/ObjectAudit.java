@@ -26,7 +26,7 @@ public final class ObjectAudit {
     /// A segment's object is there and has the right size. Fails with damage if it is corrupt.
     void present(SegmentRecord segment, RemoteSegment.Uploaded object) throws TieringException;
 
-    /// @param entry a segment, or an archive whose page is damaged
+    /// A segment's object, or an archive's page, is missing or corrupt.
     void damaged(SegmentRecord entry, String problem);
   }
 

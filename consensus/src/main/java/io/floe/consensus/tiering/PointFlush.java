@@ -63,7 +63,7 @@ public final class PointFlush {
     }
     // Each roll is an entry of the metadata log, so they are spread over half of the window.
     rollsPerPoll =
-        Math.max(ROLLS_PER_POLL_MIN, 2 * left.size() * POLL_MILLIS / windowMillis(intervalMillis));
+        Math.max(ROLLS_PER_POLL_MIN, 2L * left.size() * POLL_MILLIS / windowMillis(intervalMillis));
   }
 
   /// How long a point waits for its partitions.

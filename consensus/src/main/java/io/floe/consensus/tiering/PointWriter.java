@@ -9,6 +9,8 @@ import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -21,6 +23,8 @@ import java.util.stream.Stream;
 ///
 /// Thread-safety: none.
 public final class PointWriter {
+  /// When points are written and sweeps run.
+  ///
   /// @param kept how many points are retained
   public record Settings(long intervalMillis, int kept, long sweepIntervalMillis) {}
 
@@ -144,7 +148,7 @@ public final class PointWriter {
   /// A partition whose coordinator does not answer keeps the offsets of the previous point.
   private SortedMap<Integer, byte[]> exportOffsets(Set<PartitionId> behind)
       throws TieringException {
-    SortedMap<Integer, byte[]> offsets = new TreeMap<>();
+    NavigableMap<Integer, byte[]> offsets = new TreeMap<>();
     MetadataState state = host.metadata();
     TopicRecord topic = state.topic(TopicNames.GROUP_OFFSETS);
     if (topic == null) {
@@ -168,7 +172,8 @@ public final class PointWriter {
     }
     TieringState.Point previous = state.tiering().newest();
     if (!left.isEmpty() && previous != null) {
-      catalog.read(state.clusterId(), previous).offsets().forEach(offsets::putIfAbsent);
+      Map<Integer, byte[]> earlier = catalog.read(state.clusterId(), previous).offsets();
+      earlier.forEach(offsets::putIfAbsent);
     }
     behind.addAll(left);
     return offsets;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.floe.consensus.metadata.core.ClusterId;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.MetadataSnapshot;
-import io.floe.consensus.metadata.quorum.ClusterId;
 import io.floe.consensus.raft.core.DurableState;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Membership;

@@ -24,7 +24,8 @@ public interface TieringAdmin {
   /// doing so. A damaged object is uploaded again if its segment has replicas.
   ///
   /// @param isDeep whether to download and verify the objects
-  CompletionStage<AdminResult> startVerification(Caller caller, boolean isDeep);
+  CompletionStage<AdminResult> startVerification(
+      Caller caller, boolean isDeep, boolean validateOnly);
 
   /// This node's latest run.
   CompletionStage<Optional<ObjectVerification>> verification(Caller caller);
@@ -58,7 +59,8 @@ public interface TieringAdmin {
     }
 
     @Override
-    public CompletionStage<AdminResult> startVerification(Caller caller, boolean isDeep) {
+    public CompletionStage<AdminResult> startVerification(
+        Caller caller, boolean isDeep, boolean validateOnly) {
       return refused();
     }
 

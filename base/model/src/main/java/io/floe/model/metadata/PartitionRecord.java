@@ -100,8 +100,8 @@ public record PartitionRecord(
     return -1;
   }
 
-  /// Whether a read from an offset begins in an evicted segment. O(log n).
-  public boolean isEvictedAt(long offset) {
+  /// The entry in which a read from an offset begins. O(log n).
+  public SegmentRecord entryAt(long offset) {
     int low = 0;
     int high = chain.size() - 1;
     while (low < high) {
@@ -113,10 +113,9 @@ public record PartitionRecord(
       }
     }
     SegmentRecord segment = chain.get(low);
-    return (segment.isSealed() && offset >= segment.sealed().endOffset()
-            ? chain.get(low + 1)
-            : segment)
-        .isEvicted();
+    return segment.isSealed() && offset >= segment.sealed().endOffset()
+        ? chain.get(low + 1)
+        : segment;
   }
 
   /// Where the log goes on from an offset at which a segment ends: the offset itself, or the end of

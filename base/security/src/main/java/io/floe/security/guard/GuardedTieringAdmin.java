@@ -25,12 +25,16 @@ record GuardedTieringAdmin(TieringAdmin admin, Guard guard) implements TieringAd
   }
 
   @Override
-  public CompletionStage<AdminResult> startVerification(Caller caller, boolean isDeep) {
+  public CompletionStage<AdminResult> startVerification(
+      Caller caller, boolean isDeep, boolean validateOnly) {
     Guard.Change change =
-        new Guard.Change(caller, "verify-objects", Resource.CLUSTER, false, "deep=" + isDeep);
+        new Guard.Change(
+            caller, "verify-objects", Resource.CLUSTER, validateOnly, "deep=" + isDeep);
     return guard
         .needOnCluster(caller, AclOperation.ALTER)
-        .then(() -> guard.audited(change, () -> admin.startVerification(caller, isDeep)));
+        .then(
+            () ->
+                guard.audited(change, () -> admin.startVerification(caller, isDeep, validateOnly)));
   }
 
   @Override

@@ -240,7 +240,7 @@ class GuardRulesTest {
           report("TieringAdmin.verification", a -> a.admin().tiering().verification(a.me)),
           new Rule(
                   "TieringAdmin.startVerification",
-                  a -> a.admin().tiering().startVerification(a.me, true))
+                  a -> a.admin().tiering().startVerification(a.me, true, false))
               .needs(ALTER, CLUSTER)
               .audits("verify-objects"),
           new Rule("TieringAdmin.unpin", a -> a.admin().tiering().unpin(a.me, "other", false))

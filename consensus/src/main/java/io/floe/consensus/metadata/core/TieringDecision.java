@@ -1,6 +1,5 @@
 package io.floe.consensus.metadata.core;
 
-import io.floe.consensus.metadata.quorum.ClusterId;
 import io.floe.model.ObjectKey;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.MetadataLimits;

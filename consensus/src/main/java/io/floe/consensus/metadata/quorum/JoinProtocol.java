@@ -1,5 +1,6 @@
 package io.floe.consensus.metadata.quorum;
 
+import io.floe.consensus.metadata.core.ClusterId;
 import io.floe.consensus.metadata.core.MetadataCommand.RaiseFeatureLevel;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;

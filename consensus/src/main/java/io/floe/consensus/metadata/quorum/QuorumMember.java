@@ -1,5 +1,6 @@
 package io.floe.consensus.metadata.quorum;
 
+import io.floe.consensus.metadata.core.ClusterId;
 import io.floe.consensus.raft.core.DurableState;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Payload;

@@ -2,7 +2,6 @@ package io.floe.consensus.metadata.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.consensus.metadata.quorum.ClusterId;
 import io.floe.model.ObjectKey;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.FeatureLevel;
@@ -217,7 +216,7 @@ final class TieringCommandsTest {
   @Test
   void needsItsFeatureLevel() {
     MetadataFixture old = new MetadataFixture();
-    old.accept(new MetadataCommand.FoundCluster(CLUSTER, FeatureLevel.values()[5]));
+    old.accept(new MetadataCommand.FoundCluster(CLUSTER, FeatureLevel.CLUSTER_SETTINGS));
     old.accept(new MetadataCommand.RegisterNode(MetadataFixture.node(0, 100, 1)));
 
     assertThat(old.refuse(new TieringCommand.BeginPoint(1, 7)).message()).contains("level 7");

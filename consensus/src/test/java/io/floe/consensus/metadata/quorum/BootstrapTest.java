@@ -3,6 +3,7 @@ package io.floe.consensus.metadata.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.floe.consensus.metadata.core.ClusterId;
 import io.floe.consensus.metadata.quorum.Bootstrap.Decision;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;

@@ -2,6 +2,7 @@ package io.floe.consensus.metadata.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.consensus.metadata.core.ClusterId;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;

@@ -2,6 +2,7 @@ package io.floe.consensus.metadata.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.consensus.metadata.core.ClusterId;
 import io.floe.consensus.metadata.quorum.QuorumPolicy.Asked;
 import io.floe.consensus.metadata.quorum.QuorumPolicy.Asker;
 import io.floe.consensus.metadata.quorum.QuorumPolicy.Verdict;

@@ -2,6 +2,7 @@ package io.floe.consensus.metadata.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.consensus.metadata.core.ClusterId;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.DurableState;

@@ -266,11 +266,18 @@ paths:
       operationId: verifyObjects
       summary: Check that the object store has every object that the cluster needs
       description: A damaged object is uploaded again if its segment still has replicas.
+      parameters:
+        - $ref: "#/components/parameters/dryRun"
       requestBody:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/ObjectVerificationRequest"}
       responses:
+        "200":
+          description: It would start.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
         "202":
           description: It has started on this node.
           headers:

@@ -61,8 +61,9 @@ class CatalogueTest {
     Eventually.holds(
         () -> {
           Scrape scrape = Scrape.of(cluster);
-          // This cluster has no TLS.
+          // This cluster has no TLS, and no object store: TieringRoutesTest has those metrics.
           assertThat(Metric.values())
+              .filteredOn(metric -> !Scrape.needsObjectStore(metric))
               .filteredOn(metric -> !scrape.has(metric))
               .containsExactly(Metric.CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS);
         });

@@ -73,6 +73,10 @@ public record Scrape(List<Sample> all) {
     return samples(metric.exposedName() + suffix, labels);
   }
 
+  public static boolean needsObjectStore(Metric metric) {
+    return metric.name().matches("(TIERING|RESTORE_POINT)_.*");
+  }
+
   public boolean has(Metric metric, String... labels) {
     return !samples(metric, labels).isEmpty();
   }

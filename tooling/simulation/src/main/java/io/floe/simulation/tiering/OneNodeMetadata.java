@@ -1,13 +1,13 @@
 package io.floe.simulation.tiering;
 
 import io.floe.consensus.BrokenInvariant;
+import io.floe.consensus.metadata.core.ClusterId;
 import io.floe.consensus.metadata.core.CommandCodec;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.TieringCommand;
-import io.floe.consensus.metadata.quorum.ClusterId;
 import io.floe.consensus.raft.core.Membership;
 import io.floe.consensus.recovery.MetadataCopy;
 import io.floe.consensus.tiering.TieringException;
@@ -105,19 +105,17 @@ final class OneNodeMetadata implements TieringHost {
 
   /// Returns the refusal, or null.
   @Nullable String apply(MetadataCommand command) {
-    switch (bug.decide(state, CommandCodec.decode(CommandCodec.encode(command)))) {
-      case Decision.Refused refused -> {
-        return refused.refusal().message();
-      }
+    return switch (bug.decide(state, CommandCodec.decode(CommandCodec.encode(command)))) {
+      case Decision.Refused refused -> refused.refusal().message();
       case Decision.Accepted accepted -> {
         MetadataState before = state;
         for (MetadataEvent event : accepted.events()) {
           state = MetadataMachine.apply(state, event);
         }
         observer.applied(before, accepted.events(), state);
-        return null;
+        yield null;
       }
-    }
+    };
   }
 
   @Override

@@ -36,6 +36,8 @@ public final class PebibyteSimulation implements PartitionLeaders {
   private static final int RECORDS = 131_072;
   private static final int ROUNDS_PER_SWEEP = 8;
 
+  /// How much is written.
+  ///
   /// @param segments that each partition seals between two restore points
   public record Plan(int partitions, int segments, int rounds) {}
 

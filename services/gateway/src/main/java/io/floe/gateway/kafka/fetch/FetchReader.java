@@ -149,7 +149,7 @@ final class FetchReader {
     int limit = response.limitBytes(part);
     if ((isThrottled
             || (limit <= 0 && !response.isEmpty())
-            || (remote.isFull() && targets.isEvicted(log, part.offset())))
+            || (remote.isFull() && targets.isDeferrable(log, part.offset())))
         && part.offset() < log.highWatermark()
         && part.offset() >= log.logStartOffset()) {
       response.add(part, log, new LogRead.AtEnd(part.offset()));
@@ -161,7 +161,7 @@ final class FetchReader {
       add(part, log, read.join());
       return true;
     }
-    if (targets.isEvicted(log, part.offset()) && emptyBatches.offset(part) == part.offset()) {
+    if (targets.isDeferrable(log, part.offset()) && emptyBatches.offset(part) == part.offset()) {
       remote.add(new RemoteReads.Read(part, log, read));
       return true;
     }

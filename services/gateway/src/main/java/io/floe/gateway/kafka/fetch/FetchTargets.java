@@ -13,6 +13,7 @@ import io.floe.model.PartitionId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.transaction.Isolation;
 import java.util.concurrent.TimeUnit;
@@ -112,10 +113,12 @@ final class FetchTargets {
     return partition == null ? -1 : partition.last().baseOffset();
   }
 
-  /// Whether a read from this offset needs the object store.
-  boolean isEvicted(PartitionLog served, long offset) {
+  /// Whether a read from this offset needs the object store, and may be left to a later fetch. That
+  /// of a damaged object may not: no failure is cached, so a busy client would never see it.
+  boolean isDeferrable(PartitionLog served, long offset) {
     PartitionRecord partition = log.metadata().partition(served.id());
-    return partition != null && partition.isEvictedAt(offset);
+    SegmentRecord entry = partition == null ? null : partition.entryAt(offset);
+    return entry != null && entry.isEvicted() && entry.sealed().hasIntactObject();
   }
 
   /// A follower has the records of an open transaction too, but must not serve them. It would send

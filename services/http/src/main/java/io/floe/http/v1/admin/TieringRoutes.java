@@ -64,7 +64,7 @@ final class TieringRoutes {
   static List<Route> all() {
     return List.of(
         Route.of("GET", "/v1/tiering", Rule.cluster(DESCRIBE), TieringRoutes::overview),
-        Route.of("POST", VERIFICATION, Rule.cluster(ALTER), TieringRoutes::verify),
+        Route.of("POST", VERIFICATION, Rule.cluster(ALTER), TieringRoutes::verify, "dryRun"),
         Route.of(
             "GET",
             VERIFICATION,
@@ -147,8 +147,12 @@ final class TieringRoutes {
     JsonBody deep = call.optionalJson("deep").get("deep");
     Change.await(
         call,
-        call.admin().tiering().startVerification(call.caller(), deep.isPresent() && deep.flag()));
-    return Change.accepted(VERIFICATION, verification(call));
+        call.admin()
+            .tiering()
+            .startVerification(call.caller(), deep.isPresent() && deep.flag(), call.isDryRun()));
+    return call.isDryRun()
+        ? Change.done(call, "the object store", "verified")
+        : Change.accepted(VERIFICATION, verification(call));
   }
 
   private static ObjectVerification verification(Call call) {
@@ -171,6 +175,7 @@ final class TieringRoutes {
   }
 
   private static ApiResponse retire(Call call) {
+    call.requireNoBody();
     String id = call.path("cluster");
     return Change.of(
         call,

@@ -3,7 +3,9 @@ package io.floe.http.v1.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.floe.api.metrics.Metric;
 import io.floe.http.testing.Eventually;
+import io.floe.http.testing.Scrape;
 import io.floe.http.testing.TestCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -24,7 +26,6 @@ class TieringRoutesTest {
         """
                 .formatted(store))) {
       Calls api = new Calls(cluster.client(1));
-      api.send(404, "GET", "/v1/tiering/verification");
       assertThat(api.send(200, "POST", "/v1/topics?dryRun", TOPIC).get("tiered").asBoolean())
           .isTrue();
       api.send(201, "POST", "/v1/topics", TOPIC);
@@ -46,13 +47,19 @@ class TieringRoutesTest {
       assertThat(api.get("/v1/topics/tiered/segments?partition=0").findValuesAsText("tier"))
           .containsExactlyInAnyOrder("remote", "both", "local");
 
-      String status =
-          api.send(202, "POST", "/v1/tiering/verification", "{'deep': true}")
-              .get("statusUrl")
-              .asText();
+      String status = "/v1/tiering/verification";
+      api.send(200, "POST", status + "?dryRun");
+      api.send(404, "GET", status);
+      api.send(202, "POST", status, "{'deep': true}");
       Eventually.holds(() -> assertThat(api.get(status).get("running").asBoolean()).isFalse());
       assertThat(api.get(status).get("objects").asInt()).isEqualTo(2);
       assertThat(api.get(status).get("damage")).isEmpty();
+
+      Eventually.holds(
+          () ->
+              assertThat(Metric.values())
+                  .filteredOn(Scrape::needsObjectStore)
+                  .allMatch(Scrape.of(cluster)::has));
 
       String own = overview.get("clusterId").asText();
       assertThat(

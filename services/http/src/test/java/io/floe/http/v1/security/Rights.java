@@ -25,6 +25,11 @@ final class Rights {
       GET    reassignments | DESCRIBE CLUSTER
       POST   verifications?dryRun | ALTER CLUSTER
       GET    verifications/{run} | DESCRIBE CLUSTER
+      GET    tiering | DESCRIBE CLUSTER
+      GET    tiering/verification | DESCRIBE CLUSTER
+      POST   tiering/verification?dryRun | ALTER CLUSTER
+      DELETE tiering/pins/{cluster}?dryRun | superuser
+      PUT    tiering/retired/{cluster}?dryRun | superuser
       GET    losses?lostNodes=1 | DESCRIBE CLUSTER
       GET    nodes | DESCRIBE CLUSTER
       GET    nodes/{node} | DESCRIBE CLUSTER
@@ -54,6 +59,7 @@ final class Rights {
       POST   topics/{topic}/assignment/cancel?dryRun | ALTER CLUSTER
       POST   topics/{topic}/leader-election?dryRun | ALTER CLUSTER
       GET    topics/{topic}/segments | DESCRIBE TOPIC
+      GET    topics/{topic}/tiers | DESCRIBE TOPIC
       GET    topics/{topic}/compaction | DESCRIBE TOPIC
       POST   topics/{topic}/compaction?dryRun | DELETE TOPIC
       POST   topics/{topic}/records | WRITE TOPIC | {'records': [{'value': 'v', 'partition': 0}]}

@@ -1,8 +1,8 @@
 package io.floe.simulation.cluster.host;
 
 import io.floe.consensus.BrokenInvariant;
+import io.floe.consensus.metadata.core.ClusterId;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.quorum.ClusterId;
 import io.floe.consensus.node.NodeStartup;
 import io.floe.consensus.replication.core.StartupRecovery;
 import io.floe.consensus.replication.core.replica.ReplicaStart;

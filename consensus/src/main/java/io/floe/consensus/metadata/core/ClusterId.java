@@ -1,4 +1,4 @@
-package io.floe.consensus.metadata.quorum;
+package io.floe.consensus.metadata.core;
 
 import io.floe.consensus.raft.core.GroupId;
 import java.nio.ByteBuffer;
