@@ -47,7 +47,22 @@ final class ConsoleFixture implements BeforeEachCallback, AfterEachCallback, Aft
     List<String> addresses =
         Stream.generate(() -> "127.0.0.1:" + FreePorts.next()).limit(3).toList();
     address = addresses.getFirst();
-    cluster = new Cluster(nodes, directory, 3, id -> List.of("--http", addresses.get(id - 1)));
+    String store = "floe.tiering.url=file://" + Files.createDirectory(directory.resolve("objects"));
+    cluster =
+        new Cluster(
+            nodes,
+            directory,
+            3,
+            id ->
+                List.of(
+                    "--http",
+                    addresses.get(id - 1),
+                    "--set",
+                    store,
+                    "--set",
+                    "floe.tiering.interval=10s",
+                    "--set",
+                    "floe.retention.check-interval=2s"));
     cluster.form(3);
     producer =
         new KafkaProducer<>(

@@ -99,6 +99,35 @@ final class ConsoleMultiJvmTest {
   }
 
   @Test
+  void showsWhereATieredTopicsRecordsAreAndReadsTheEvictedOnes() throws Exception {
+    Map<String, String> tiered =
+        Map.of(
+            "remote.storage.enable",
+            "true",
+            "local.retention.bytes",
+            "0",
+            "floe.segment.records",
+            "1");
+    CONSOLE
+        .admin()
+        .createTopics(List.of(new NewTopic("history", 1, (short) 3).configs(tiered)))
+        .all()
+        .get();
+    for (String value : List.of("a", "b", "c")) {
+      CONSOLE.produce("history", List.of(value));
+    }
+
+    CONSOLE.open("topics/history");
+    browser.click("Tiers");
+    browser.awaitColumn("Tiers", "Local from", List.of("2"));
+    browser.awaitColumn("Tiers", "Backlog", List.of("0"));
+    browser.click("Records");
+    browser.awaitColumn("Records", "Value", List.of("c", "b", "a"));
+    CONSOLE.open("topics/history/partitions/0");
+    browser.awaitText("main", "Evicted");
+  }
+
+  @Test
   void createsACompactedTopicAndCompactsIt() throws Exception {
     CONSOLE.open("topics");
     browser.click("Create topic");

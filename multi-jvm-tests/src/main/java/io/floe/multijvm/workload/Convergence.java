@@ -1,6 +1,5 @@
 package io.floe.multijvm.workload;
 
-import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.RemoteException;
 import io.floe.model.metadata.CompactionState;
 import io.floe.model.metadata.MetadataState;
@@ -11,6 +10,7 @@ import io.floe.model.metadata.TopicRecord;
 import io.floe.multijvm.check.Finding;
 import io.floe.multijvm.cluster.StoredSegments;
 import io.floe.multijvm.cluster.TestCluster;
+import io.floe.multijvm.cluster.Tool;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,12 +36,14 @@ public final class Convergence {
   public static List<Finding> await(TestCluster cluster, String topic)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + LIMIT.toNanos();
-    try (Admin admin = Admin.create(cluster.endpoint().settings());
-        ClusterConnection connection = cluster.connect(cluster.ids().iterator().next())) {
+    try (Admin admin = Admin.create(cluster.endpoint().settings())) {
       while (true) {
         List<String> reasons;
         try {
-          reasons = reasons(cluster, admin, StoredSegments.metadata(connection), topic);
+          // A node that the cluster removed during a fault may be starting again.
+          MetadataState metadata =
+              Tool.retry(cluster, cluster.ids().iterator().next(), LIMIT, StoredSegments::metadata);
+          reasons = reasons(cluster, admin, metadata, topic);
         } catch (RemoteException | ExecutionException e) {
           reasons = List.of(e.toString());
         }
