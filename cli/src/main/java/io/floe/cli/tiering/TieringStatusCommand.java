@@ -3,6 +3,7 @@ package io.floe.cli.tiering;
 import io.floe.cli.http.RouteOptions;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.options.Sizes;
+import io.floe.cli.output.Nouns;
 import io.floe.cli.output.TextTable;
 import io.floe.http.v1.admin.TieringOverview;
 import java.time.Instant;
@@ -41,12 +42,12 @@ final class TieringStatusCommand implements Runnable {
     }
     lines.add("topics      " + status.topics());
     lines.add(
-        "uploaded    %s segments, %s, of which %s only there"
+        "uploaded    %s, %s, of which %s only there"
             .formatted(
-                status.remoteSegments(),
+                Nouns.counted(status.remoteSegments(), "segment"),
                 Sizes.describe(status.remoteBytes()),
                 Sizes.describe(status.evictedBytes())));
-    lines.add("backlog     " + status.backlogSegments() + " segments");
+    lines.add("backlog     " + Nouns.counted(status.backlogSegments(), "segment"));
     lines.add(
         "last sweep  " + (status.lastSweepAt() == null ? "none" : time(status.lastSweepAt())));
     lines.add(

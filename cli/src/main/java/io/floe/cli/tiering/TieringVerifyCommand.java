@@ -5,6 +5,7 @@ import io.floe.cli.http.RouteOptions;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.options.Sizes;
 import io.floe.cli.output.CommandFailure;
+import io.floe.cli.output.Nouns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,7 @@ final class TieringVerifyCommand implements Runnable {
             PATH,
             Map.of("deep", isDeep),
             ObjectVerification.class,
-            run -> run.running() ? "checked " + run.objects() + " objects" : null,
+            run -> run.running() ? "checked " + Nouns.counted(run.objects(), "object") : null,
             TieringVerifyCommand::text);
     if (result.problem() != null) {
       throw new CommandFailure("the verification stopped: " + result.problem());
@@ -67,10 +68,10 @@ final class TieringVerifyCommand implements Runnable {
                   damage.repairable() ? "it is uploaded again" : "no replica is left"));
     }
     lines.add(
-        "%s %s objects (%s), %s damaged"
+        "%s %s (%s), %s damaged"
             .formatted(
                 result.deep() ? "read" : "listed",
-                result.objects(),
+                Nouns.counted(result.objects(), "object"),
                 Sizes.describe(result.bytes()),
                 result.damaged()));
     return lines;

@@ -1,6 +1,7 @@
 package io.floe.cli.topic;
 
 import io.floe.api.admin.PartitionCompaction;
+import io.floe.cli.output.Nouns;
 import io.floe.model.metadata.CompactionState.Pass;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -166,7 +167,7 @@ final class CompactionWatch {
         .formatted(
             CompactionOutput.percent(done / count),
             results.size(),
-            TopicCommand.counted(count, "partition"),
+            Nouns.counted(count, "partition"),
             shown == null ? "" : "; partition " + shown.partition() + " is " + activity(shown));
   }
 

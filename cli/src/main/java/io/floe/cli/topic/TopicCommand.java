@@ -7,6 +7,7 @@ import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.Json;
+import io.floe.cli.output.Nouns;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
 import java.util.LinkedHashMap;
@@ -148,9 +149,9 @@ public final class TopicCommand implements Runnable {
               "created "
                   + name
                   + " with "
-                  + counted(created.partitions(), "partition")
+                  + Nouns.counted(created.partitions(), "partition")
                   + ", "
-                  + counted(created.replicas(), "replica")
+                  + Nouns.counted(created.replicas(), "replica")
                   + " each"
                   + reduction(created));
         }
@@ -177,7 +178,7 @@ public final class TopicCommand implements Runnable {
         out.line(
             name
                 + " already exists with "
-                + counted(topic.partitions(), "partition")
+                + Nouns.counted(topic.partitions(), "partition")
                 + "; nothing was changed");
       }
     }
@@ -202,10 +203,6 @@ public final class TopicCommand implements Runnable {
           ? " (asked for " + replicas + "; there are no more nodes)"
           : "";
     }
-  }
-
-  static String counted(int count, String noun) {
-    return count + " " + noun + (count == 1 ? "" : "s");
   }
 
   /// `floe topic list`.

@@ -1,7 +1,5 @@
 package io.floe.cli.topic;
 
-import static io.floe.cli.topic.TopicCommand.counted;
-
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.RemoteException;
 import io.floe.api.admin.PartitionCompaction;
@@ -11,6 +9,7 @@ import io.floe.cli.options.HelpOption;
 import io.floe.cli.options.Sizes;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.Json;
+import io.floe.cli.output.Nouns;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
 import io.floe.cli.topic.CompactionWatch.Outcome;
@@ -143,7 +142,7 @@ final class TopicCompactCommand implements Runnable {
     if (failed > 0) {
       throw new CommandFailure(
           "%d of %s could not be compacted; 'floe doctor' says what to do"
-              .formatted(failed, counted(results.size(), "partition")));
+              .formatted(failed, Nouns.counted(results.size(), "partition")));
     }
   }
 

@@ -95,8 +95,12 @@ final class StoredClusterTest {
   @MethodSource("tieredReleases")
   @Tag("full")
   void opensATieredNode(Release release) throws Exception {
-    try (FloeProcess node = startOneNode(directory, "--config", unpackTiered(release))) {
-      checkAndExtend(List.of(node.awaitReady().path("kafka").asText()));
+    try (FloeProcess node = startOneNode(directory, "--config", unpackTiered(release));
+        KafkaClients kafka = new KafkaClients(node.awaitReady().path("kafka").asText())) {
+      checkContents(kafka);
+      checkTimeIndex(kafka);
+      appendToEveryPartition(kafka);
+      checkContents(kafka);
     }
   }
 
