@@ -1,6 +1,6 @@
 package io.floe.adminclient;
 
-import org.apache.kafka.common.utils.KafkaThread;
+import org.apache.kafka.common.utils.internals.KafkaThread;
 
 /// The network threads of Kafka's clients. Their own handler only logs an uncaught `Error`, after
 /// which a producer's flush waits for ever.

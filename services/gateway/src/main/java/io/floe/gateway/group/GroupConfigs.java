@@ -41,7 +41,7 @@ public final class GroupConfigs {
   GroupConfigs(GroupCoordinatorConfig coordinator, Map<String, Object> nodeSettings) {
     this.coordinator = coordinator;
     this.nodeSettings = nodeSettings;
-    manager = new GroupConfigManager(defaults(), coordinator, share);
+    manager = new GroupConfigManager(coordinator, share);
     GroupConfig.CONFIG_DEF
         .configKeys()
         .forEach(
@@ -50,10 +50,6 @@ public final class GroupConfigs {
                 all.put(name, key);
               }
             });
-  }
-
-  private Map<String, Object> defaults() {
-    return new TreeMap<>(coordinator.extractGroupConfigMap(share));
   }
 
   GroupConfigManager manager() {
@@ -136,9 +132,7 @@ public final class GroupConfigs {
       }
     }
     try {
-      Map<String, Object> combined = defaults();
-      combined.putAll(configs);
-      GroupConfig.validate(combined, coordinator, share);
+      GroupConfig.validate(configs, coordinator, share);
       return null;
     } catch (ConfigException | InvalidConfigurationException invalid) {
       return invalid.getMessage();

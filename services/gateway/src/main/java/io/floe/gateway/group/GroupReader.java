@@ -105,7 +105,7 @@ final class GroupReader {
       }
     }
     RequestContext streams = context(ApiKeys.STREAMS_GROUP_DESCRIBE);
-    for (var group : await(service.streamsGroupDescribe(streams, List.copyOf(left)))) {
+    for (var group : await(service.streamsGroupDescribe(streams, List.copyOf(left), false))) {
       if (exists(group.errorCode())) {
         rosters.add(Rosters.of(group, state));
       }

@@ -157,7 +157,7 @@ final class NodeGroups implements Groups {
     if (member != null) {
       request
           .setMemberId(member.memberId())
-          .setGenerationId(member.memberEpoch())
+          .setGenerationIdOrMemberEpoch(member.memberEpoch())
           .setGroupInstanceId(member.instanceId());
     }
     List<TxnOffsetCommitRequestTopic> topics = request.topics();

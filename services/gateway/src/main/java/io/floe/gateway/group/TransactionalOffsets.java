@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import org.apache.kafka.common.requests.TxnOffsetCommitResponse;
-import org.apache.kafka.common.utils.BufferSupplier;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /// The entry to this node's group coordinator for transactions: their offset commits and their
 /// markers.
@@ -49,7 +49,7 @@ public final class TransactionalOffsets implements OffsetsParticipant {
           TxnOffsetCommitRequest.getErrorResponse(request, Errors.INVALID_GROUP_ID));
     }
     MetadataState state = log.metadata();
-    TxnOffsetCommitResponse.Builder response = new TxnOffsetCommitResponse.Builder();
+    TxnOffsetCommitResponse.Builder response = TxnOffsetCommitResponse.newBuilder(false);
     TxnOffsetCommitRequestData known = request.duplicate();
     known.topics().clear();
     for (TxnOffsetCommitRequestTopic topic : request.topics()) {
@@ -60,7 +60,10 @@ public final class TransactionalOffsets implements OffsetsParticipant {
           kept.partitions().add(partition);
         } else {
           response.addPartition(
-              topic.name(), partition.partitionIndex(), Errors.UNKNOWN_TOPIC_OR_PARTITION);
+              topic.topicId(),
+              topic.name(),
+              partition.partitionIndex(),
+              Errors.UNKNOWN_TOPIC_OR_PARTITION);
         }
       }
       if (!kept.partitions().isEmpty()) {

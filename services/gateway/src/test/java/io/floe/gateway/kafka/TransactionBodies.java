@@ -90,7 +90,8 @@ final class TransactionBodies {
   static DescribeProducersRequestData describeProducers(String topic, Integer... indexes) {
     return new DescribeProducersRequestData()
         .setTopics(
-            List.of(new TopicRequest().setName(topic).setPartitionIndexes(List.of(indexes))));
+            new DescribeProducersRequestData.TopicRequestCollection(
+                List.of(new TopicRequest().setName(topic).setPartitionIndexes(List.of(indexes)))));
   }
 
   static MemoryRecords batch(int sequence) {

@@ -30,7 +30,7 @@ import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.ListGroupsResponse;
 import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
 import org.apache.kafka.common.requests.StreamsGroupDescribeResponse;
-import org.apache.kafka.common.utils.BufferSupplier;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /// Lists, describes and deletes groups. The coordinator gets only the groups that the request may
 /// use.
@@ -141,7 +141,7 @@ public final class GroupAdminRequests {
   public void streamsDescribe(Call<StreamsGroupDescribeRequest> call) {
     Named named = Named.of(call, call.request().data().groupIds());
     call.answerWhen(
-        groups.service().streamsGroupDescribe(call.context(), named.allowed()),
+        groups.service().streamsGroupDescribe(call.context(), named.allowed(), false),
         found ->
             new StreamsGroupDescribeResponse(
                 new StreamsGroupDescribeResponseData()

@@ -35,7 +35,7 @@ import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import org.apache.kafka.common.requests.TxnOffsetCommitResponse;
-import org.apache.kafka.common.utils.BufferSupplier;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// OffsetCommit, TxnOffsetCommit, OffsetFetch and OffsetDelete. The coordinator knows topics by
@@ -88,7 +88,7 @@ public final class GroupOffsetRequests {
   }
 
   public void commitInTransaction(Call<TxnOffsetCommitRequest> call) {
-    TxnOffsetCommitResponse.Builder response = new TxnOffsetCommitResponse.Builder();
+    TxnOffsetCommitResponse.Builder response = TxnOffsetCommitResponse.newBuilder(false);
     TxnOffsetCommitRequestData permitted = call.request().data().duplicate();
     permitted.topics().clear();
     for (var topic : call.request().data().topics()) {
@@ -96,6 +96,7 @@ public final class GroupOffsetRequests {
         permitted.topics().add(topic);
       } else {
         response.addPartitions(
+            topic.topicId(),
             topic.name(),
             topic.partitions(),
             partition -> partition.partitionIndex(),
