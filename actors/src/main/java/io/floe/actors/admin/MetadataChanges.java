@@ -24,6 +24,8 @@ import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.ReplicationThrottle;
+import io.floe.model.metadata.ReservedTopic;
+import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigNames;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicNames;
@@ -61,9 +63,10 @@ final class MetadataChanges {
     if (TopicNames.isInternal(topic.id(), topic.name()) && !caller.equals(Caller.NODE)) {
       return refused(Reason.INVALID_NAME, "the cluster creates this topic itself on first need");
     }
-    if (topic.id().equals(TopicId.TRANSACTION_STATE)) {
+    ReservedTopic reserved = ReservedTopic.of(topic.id());
+    if (reserved != null) {
       FeatureLevel level = node.metadata().get().featureLevel();
-      String tooEarly = level.problem(FeatureLevel.TRANSACTIONS, "topic " + topic.name());
+      String tooEarly = level.problem(reserved.level(), "topic " + topic.name());
       if (tooEarly != null) {
         return refused(Reason.INVALID_REQUEST, tooEarly);
       }
@@ -119,7 +122,7 @@ final class MetadataChanges {
             minInsync,
             ReplicationThrottle.LEADER.replicas().name(),
             ReplicationThrottle.FOLLOWER.replicas().name());
-    if (change.topic().equals(TopicId.TRANSACTION_STATE)
+    if (ReservedTopic.of(change.topic()) != null
         && change.configs().stream().anyMatch(update -> !changeable.contains(update.name()))) {
       return refused(
           Reason.INVALID_CONFIG,
@@ -237,6 +240,12 @@ final class MetadataChanges {
       return new Refusal(
           refusal.reason(),
           String.valueOf(state.featureLevel().problem(FeatureLevel.TIERING, tiering)));
+    }
+    for (TopicConfig config : TopicConfigs.SINCE_SHARE_GROUPS) {
+      String needs = state.featureLevel().problem(FeatureLevel.SHARE_GROUPS, config.name());
+      if (needs != null && refusal.message().startsWith("topic config " + config.name() + " ")) {
+        return new Refusal(refusal.reason(), needs);
+      }
     }
     String tooEarly =
         state.featureLevel().problem(FeatureLevel.TOPIC_SETTINGS, refusal.message() + "; that");

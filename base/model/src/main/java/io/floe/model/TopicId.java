@@ -12,6 +12,9 @@ public record TopicId(UUID value) implements Comparable<TopicId> {
   /// have that name, so the id tells them apart. It is not a valid random UUID.
   public static final TopicId TRANSACTION_STATE = new TopicId(new UUID(0, 0x74786E));
 
+  /// The id of the internal topic `__share_group_state`, whose name feature level 8 reserves.
+  public static final TopicId SHARE_GROUP_STATE = new TopicId(new UUID(0, 0x736873));
+
   @Override
   public int compareTo(TopicId other) {
     int high =

@@ -1,6 +1,7 @@
 package io.floe.api.group;
 
 import io.floe.api.Caller;
+import io.floe.api.share.ShareGroups;
 import io.floe.model.transaction.ProducerIdentity;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -80,6 +81,11 @@ public interface Groups {
   /// this process is its coordinator. Only the node itself calls this, for a restore point.
   default CompletionStage<byte[]> exportOffsets(int partition) {
     return NoGroups.refused();
+  }
+
+  /// The cluster's share groups.
+  default ShareGroups shareGroups() {
+    return ShareGroups.NONE;
   }
 
   /// The administration of this node's groups. Null unless a coordinator runs in this process.

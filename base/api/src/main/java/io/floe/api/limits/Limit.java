@@ -86,6 +86,9 @@ public enum Limit {
   CLASSIC_GROUP_SIZE(setting("floe.groups.kafka.group.max.size"), "run fewer members"),
   CONSUMER_GROUP_SIZE(setting("floe.groups.kafka.group.consumer.max.size"), "run fewer members"),
   STREAMS_GROUP_SIZE(setting("floe.groups.kafka.group.streams.max.size"), "run fewer members"),
+  SHARE_GROUP_SIZE(setting("floe.groups.kafka.group.share.max.size"), "run fewer members"),
+  SHARE_SESSIONS(
+      setting("floe.groups.kafka.group.share.max.share.sessions"), "run fewer share consumers"),
   SESSION_TIMEOUT_MIN(
       setting("floe.groups.kafka.group.min.session.timeout.ms"),
       "raise the consumer's session.timeout.ms"),

@@ -40,7 +40,13 @@ public enum PeerService {
   ROLL(22, true),
 
   /// The writer of a restore point asks leaders for their ends, for rolls and for group offsets.
-  TIERING(23, false);
+  TIERING(23, false),
+  /// Requests to the coordinators of share groups' state.
+  SHARE_STATE(24, false),
+  /// A share partition's leader appends dead letters on the leader of their partition.
+  DEAD_LETTERS(25, false),
+  /// A group coordinator asks leaders about the unfinished records of a share group.
+  SHARE_STATUS(26, false);
 
   private final int code;
   private final boolean isUrgent;

@@ -11,7 +11,7 @@ public final class InvalidBatchException extends RuntimeException {
     this.field = field;
   }
 
-  InvalidBatchException(String field, String problem) {
+  public InvalidBatchException(String field, String problem) {
     super(field + " " + problem);
     this.field = field;
   }

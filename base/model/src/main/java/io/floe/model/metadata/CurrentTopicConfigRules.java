@@ -20,6 +20,10 @@ final class CurrentTopicConfigRules extends TopicConfigRules {
   /// From [FeatureLevel#TIERING] on.
   static final TopicConfigRules WITH_TIERING = new CurrentTopicConfigRules(FeatureLevel.TIERING);
 
+  /// From [FeatureLevel#SHARE_GROUPS] on.
+  static final TopicConfigRules WITH_SHARE_GROUPS =
+      new CurrentTopicConfigRules(FeatureLevel.SHARE_GROUPS);
+
   static final List<TopicConfig> REMOVED_IN_KAFKA_4 =
       List.of(
           IgnoredTopicConfigs.MESSAGE_DOWNCONVERSION_ENABLE,
@@ -37,7 +41,15 @@ final class CurrentTopicConfigRules extends TopicConfigRules {
   private final boolean hasTiering;
 
   private CurrentTopicConfigRules(FeatureLevel level) {
-    super(Stream.concat(TopicConfigs.ALL.stream(), IgnoredTopicConfigs.ALL.stream()).toList());
+    super(
+        Stream.of(
+                TopicConfigs.ALL,
+                IgnoredTopicConfigs.ALL,
+                level.isAtLeast(FeatureLevel.SHARE_GROUPS)
+                    ? TopicConfigs.SINCE_SHARE_GROUPS
+                    : List.<TopicConfig>of())
+            .flatMap(List::stream)
+            .toList());
     checksCompactionLags = level.isAtLeast(FeatureLevel.COMPACTION);
     hasTiering = level.isAtLeast(FeatureLevel.TIERING);
   }

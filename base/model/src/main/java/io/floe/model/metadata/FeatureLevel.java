@@ -50,10 +50,15 @@ public enum FeatureLevel {
   TIERING(
       7,
       "The metadata log and its snapshots use format version 11.",
-      "Topics accept remote.storage.enable=true, and nodes with floe.tiering.url write restore points.");
+      "Topics accept remote.storage.enable=true, and nodes with floe.tiering.url write restore points."),
+
+  SHARE_GROUPS(
+      8,
+      "Consumers can form share groups, whose state is kept in the topic __share_group_state.",
+      "Topics accept the settings of Kafka 4.4, among them errors.deadletterqueue.group.enable.");
 
   /// The highest level that this release supports.
-  public static final FeatureLevel HIGHEST = TIERING;
+  public static final FeatureLevel HIGHEST = SHARE_GROUPS;
 
   private final int number;
 

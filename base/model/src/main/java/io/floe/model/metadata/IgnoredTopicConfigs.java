@@ -16,6 +16,13 @@ final class IgnoredTopicConfigs {
   private static final String INDEX = "the index of a segment needs no tuning.";
   private static final String FORMAT = "batches are always stored and served in format v2.";
 
+  private static final String UPLOADS = "a segment is uploaded as soon as it is sealed.";
+
+  static final TopicConfig REMOTE_COPY_LAG_BYTES =
+      atLeast("remote.copy.lag.bytes", LONG, -1, -1, UPLOADS);
+
+  static final TopicConfig REMOTE_COPY_LAG_MS = atLeast("remote.copy.lag.ms", LONG, 0, -1, UPLOADS);
+
   static final TopicConfig MESSAGE_DOWNCONVERSION_ENABLE =
       TopicConfig.flag("message.downconversion.enable", true, NO_EFFECT + FORMAT);
   static final TopicConfig MESSAGE_FORMAT_VERSION =
@@ -35,6 +42,12 @@ final class IgnoredTopicConfigs {
           atLeast("segment.jitter.ms", LONG, 0, 0, "segments roll at segment.ms without jitter."));
 
   private IgnoredTopicConfigs() {}
+
+  static boolean contains(String name) {
+    return name.equals(REMOTE_COPY_LAG_BYTES.name())
+        || name.equals(REMOTE_COPY_LAG_MS.name())
+        || ALL.stream().anyMatch(ignored -> ignored.name().equals(name));
+  }
 
   private static TopicConfig atLeast(
       String name, ValueType type, long defaultValue, long min, String reason) {

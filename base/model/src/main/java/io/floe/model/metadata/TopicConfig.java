@@ -62,7 +62,7 @@ public record TopicConfig(
 
   /// False for a setting that is accepted only for the sake of Kafka's tools.
   public boolean hasEffect() {
-    return IgnoredTopicConfigs.ALL.stream().noneMatch(ignored -> ignored.name.equals(name));
+    return !IgnoredTopicConfigs.contains(name);
   }
 
   /// Checks a value against the type and the allowed values. Every level's [TopicConfigRules] build

@@ -26,6 +26,9 @@ public abstract sealed class TopicConfigRules
   }
 
   public static TopicConfigRules at(FeatureLevel level) {
+    if (level.isAtLeast(FeatureLevel.SHARE_GROUPS)) {
+      return CurrentTopicConfigRules.WITH_SHARE_GROUPS;
+    }
     if (level.isAtLeast(FeatureLevel.TIERING)) {
       return CurrentTopicConfigRules.WITH_TIERING;
     }

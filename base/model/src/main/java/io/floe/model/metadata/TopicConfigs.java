@@ -271,6 +271,19 @@ public final class TopicConfigs {
           false,
           "Only false: Floe never gives up acknowledged records by itself.");
 
+  public static final TopicConfig DEAD_LETTER_ENABLE =
+      TopicConfig.flag(
+          "errors.deadletterqueue.group.enable",
+          false,
+          "Lets share groups write their dead letters to this topic. Needs feature level 8.");
+
+  /// The settings that [FeatureLevel#SHARE_GROUPS] adds.
+  public static final List<TopicConfig> SINCE_SHARE_GROUPS =
+      List.of(
+          DEAD_LETTER_ENABLE,
+          IgnoredTopicConfigs.REMOTE_COPY_LAG_BYTES,
+          IgnoredTopicConfigs.REMOTE_COPY_LAG_MS);
+
   static final List<TopicConfig> ALL =
       List.of(
           CLEANUP_POLICY,

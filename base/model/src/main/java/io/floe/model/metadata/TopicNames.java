@@ -13,18 +13,16 @@ public final class TopicNames {
   /// The topic that keeps the state of transactional ids. See [TopicId#TRANSACTION_STATE].
   public static final String TRANSACTION_STATE = "__transaction_state";
 
+  /// The topic that keeps the progress of share groups. See [TopicId#SHARE_GROUP_STATE].
+  public static final String SHARE_GROUP_STATE = "__share_group_state";
+
   private TopicNames() {}
 
   /// Whether the cluster itself writes the topic. Clients may only read it, and its partitions keep
   /// their writers as long as these live: a change of writer makes the next one load all of the
   /// state.
   public static boolean isInternal(TopicId id, String name) {
-    return name.equals(GROUP_OFFSETS) || id.equals(TopicId.TRANSACTION_STATE);
-  }
-
-  /// Whether a topic of this name would keep the cluster from creating [#TRANSACTION_STATE].
-  public static boolean blocksTransactionState(String name) {
-    return collisionForm(name).equals(TRANSACTION_STATE);
+    return name.equals(GROUP_OFFSETS) || ReservedTopic.of(id) != null;
   }
 
   /// Says what is wrong with the name, or null when it may be used.

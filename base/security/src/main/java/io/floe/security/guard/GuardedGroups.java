@@ -15,6 +15,7 @@ import io.floe.api.group.Membership;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
 import io.floe.api.security.AccessDeniedException;
+import io.floe.api.share.ShareGroups;
 import io.floe.model.security.Resource;
 import io.floe.model.security.ResourceType;
 import io.floe.model.transaction.ProducerIdentity;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -82,20 +84,34 @@ public final class GuardedGroups implements Groups {
 
   @Override
   public CompletionStage<Membership> heartbeat(Caller caller, GroupHeartbeat heartbeat) {
+    return heartbeat(guard, caller, heartbeat, () -> groups.heartbeat(caller, heartbeat));
+  }
+
+  /// Consumer groups and share groups need the same rights for a heartbeat.
+  static CompletionStage<Membership> heartbeat(
+      Guard guard,
+      Caller caller,
+      GroupHeartbeat heartbeat,
+      Supplier<CompletionStage<Membership>> send) {
     if (guard.isExempt(caller)) {
-      return groups.heartbeat(caller, heartbeat);
+      return send.get();
     }
     Set<String> subscribed = Objects.requireNonNullElse(heartbeat.topics(), Set.of());
     return guard
         .need(caller, READ, Resource.group(heartbeat.groupId()))
         .and(() -> guard.needOnTopics(caller, DESCRIBE, subscribed.stream()))
-        .then(() -> groups.heartbeat(caller, heartbeat))
+        .then(send)
         // The subscription may be older than the ACLs, or another caller's.
         .thenCompose(
             membership ->
                 guard
                     .needOnTopics(caller, DESCRIBE, topics(membership.assignment()))
                     .then(() -> CompletableFuture.completedStage(membership)));
+  }
+
+  @Override
+  public ShareGroups shareGroups() {
+    return new GuardedShareGroups(groups.shareGroups(), guard);
   }
 
   @Override

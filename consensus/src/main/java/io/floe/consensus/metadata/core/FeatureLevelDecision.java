@@ -4,7 +4,7 @@ import io.floe.consensus.metadata.core.MetadataCommand.RaiseFeatureLevel;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
-import io.floe.model.metadata.TopicNames;
+import io.floe.model.metadata.ReservedTopic;
 import java.util.List;
 
 /// Judges [RaiseFeatureLevel].
@@ -13,18 +13,21 @@ public final class FeatureLevelDecision {
 
   /// Why a user's topic keeps the cluster from a level, or empty.
   public static String topicObstacle(MetadataState state, FeatureLevel level) {
-    String taken = state.collidingName(TopicNames.TRANSACTION_STATE);
-    if (taken == null
-        || !level.isAtLeast(FeatureLevel.TRANSACTIONS)
-        || state.featureLevel().isAtLeast(FeatureLevel.TRANSACTIONS)) {
-      return "";
+    for (ReservedTopic reserved : ReservedTopic.values()) {
+      String taken = state.collidingName(reserved.topicName());
+      if (taken != null
+          && level.isAtLeast(reserved.level())
+          && !state.featureLevel().isAtLeast(reserved.level())) {
+        return "topic "
+            + taken
+            + " has a name that feature level "
+            + reserved.level().number()
+            + " reserves: copy its records to another topic, then run 'floe topic delete "
+            + taken
+            + "'";
+      }
     }
-    return "topic "
-        + taken
-        + " has a name that feature level 4 reserves: copy its records to another topic, then run"
-        + " 'floe topic delete "
-        + taken
-        + "'";
+    return "";
   }
 
   static Decision decide(MetadataState state, RaiseFeatureLevel command) {

@@ -39,13 +39,12 @@ import io.floe.consensus.metadata.core.MetadataCommand.TrimPartitions;
 import io.floe.consensus.metadata.core.MetadataCommand.UnregisterNode;
 import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
-import io.floe.model.TopicId;
-import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeLoad;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReservedTopic;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicConfigRules;
@@ -279,15 +278,16 @@ public final class MetadataMachine {
     if (state.topic(command.name()) != null) {
       return refused(TOPIC_EXISTS, "topic " + command.name() + " exists already");
     }
-    if (state.featureLevel().isAtLeast(FeatureLevel.TRANSACTIONS)
-        && TopicNames.blocksTransactionState(command.name())
-        && !command.id().equals(TopicId.TRANSACTION_STATE)) {
+    ReservedTopic reserved = ReservedTopic.blockedBy(command.name());
+    if (reserved != null
+        && state.featureLevel().isAtLeast(reserved.level())
+        && ReservedTopic.of(command.id()) != reserved) {
       return refused(
           INVALID_NAME,
           "topic name "
               + command.name()
               + " is reserved: the cluster creates "
-              + TopicNames.TRANSACTION_STATE
+              + reserved.topicName()
               + " itself on first need");
     }
     if (state.topic(command.id()) != null) {

@@ -14,7 +14,7 @@ import io.floe.consensus.raft.sessions.SessionCommand;
 import io.floe.model.NodeId;
 import io.floe.model.bytes.MalformedBytes;
 import io.floe.model.metadata.FeatureLevel;
-import io.floe.model.metadata.TopicNames;
+import io.floe.model.metadata.ReservedTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -137,7 +137,7 @@ final class LevelRaiser {
 
   private static boolean createsReservedTopic(@Nullable MetadataCommand command) {
     return command instanceof MetadataCommand.CreateTopic create
-        && TopicNames.blocksTransactionState(create.name());
+        && ReservedTopic.blockedBy(create.name()) != null;
   }
 
   private static boolean refuse(Attempt attempt, String reason) {

@@ -1,0 +1,64 @@
+package io.floe.model.share;
+
+/// The rules of this package that the simulator overrides, to show that its checkers catch a broken
+/// one.
+///
+/// Thread-safety: immutable.
+public class ShareRules {
+  /// The rules of the protocol.
+  public static final ShareRules SAFE = new ShareRules();
+
+  protected ShareRules() {}
+
+  /// Whether an acknowledgement may be confirmed.
+  protected boolean isCommitted(long write, long committedWrite) {
+    return write <= committedWrite;
+  }
+
+  /// Whether a member may acquire. Its session's first write shows that the group was not reset or
+  /// deleted since the state was loaded.
+  protected boolean isVerified(long sessionWrite, long committedWrite) {
+    return sessionWrite <= committedWrite;
+  }
+
+  /// Whether records may be sent. A replaced leader may deliver what its successor has finished.
+  protected boolean mayDeliver(boolean isLeaderConfirmed) {
+    return isLeaderConfirmed;
+  }
+
+  protected boolean holdsLock(LockOwner holder, LockOwner member) {
+    return holder.session() == member.session();
+  }
+
+  protected long renewedDeadline(long deadlineMillis, long nowMillis, long lockMillis) {
+    return nowMillis + lockMillis;
+  }
+
+  /// Whether a tracked record holds up later ones with its key. A finished one does too: it is
+  /// tracked until that is committed, and would be delivered again after a failover.
+  protected boolean holdsKey(RecordState state) {
+    return true;
+  }
+
+  /// The key of a record that enters the window.
+  ///
+  /// @param wasDelivered whether the stored state knows a delivery of it
+  protected long keyOnAdmission(long key, boolean wasDelivered) {
+    return key;
+  }
+
+  /// Whether the stored start offset may pass a record.
+  protected boolean mayPass(RecordState state) {
+    return state == RecordState.FINISHED;
+  }
+
+  /// The state that is stored for a record whose dead letter is not written yet.
+  protected RecordState storedWhileArchiving() {
+    return RecordState.ARCHIVING;
+  }
+
+  /// Where a partition begins to read after a load, when the start offset is inside a batch.
+  protected long firstInBatch(long scanOffset, long batchBaseOffset) {
+    return scanOffset;
+  }
+}
