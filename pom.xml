@@ -82,7 +82,6 @@
     <!-- The version that Pekko depends on. -->
     <config.version>1.4.9</config.version>
     <kafka.version>4.4.0</kafka.version>
-    <mirror.maker.version>4.3.2</mirror.maker.version>
     <pekko.connectors.kafka.version>1.2.0</pekko.connectors.kafka.version>
     <agrona.version>2.4.1</agrona.version>
     <aeron.version>1.51.0</aeron.version>
@@ -198,7 +197,6 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_${scala.suffix}</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>${kafka.version}</version></dependency>
-      <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-mirror</artifactId><version>${mirror.maker.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-connectors-kafka_${scala.suffix}</artifactId><version>${pekko.connectors.kafka.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>

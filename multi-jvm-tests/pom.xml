@@ -18,7 +18,6 @@
       <!-- Connect's REST server needs all of Jetty in one version. -->
       <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-bom</artifactId><version>${jetty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.eclipse.jetty.ee10</groupId><artifactId>jetty-ee10-bom</artifactId><version>${jetty.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><version>${kafka.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
   <dependencies>
@@ -33,8 +32,7 @@
     <!-- The tools run in processes of their own, with this module's class path. ConfigCommand is in the core jar. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_${scala.suffix}</artifactId><scope>test</scope></dependency>
-    <!-- MirrorMaker 2 and Kafka Connect. -->
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-mirror</artifactId><scope>test</scope></dependency>
+    <!-- Kafka Connect. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><scope>test</scope></dependency>
     <!-- What people build on Kafka's clients. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><scope>test</scope></dependency>

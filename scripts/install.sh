@@ -201,12 +201,12 @@ ensure_kafka_clients() {
   fi
 }
 
-# Resolves Flink and Debezium into target/applications, each for a class path of its own, and
-# unpacks PostgreSQL, if that is allowed. Without them their tests are skipped.
+# Resolves Flink, Debezium and MirrorMaker into target/applications, each for a class path of its own,
+# and unpacks PostgreSQL, if that is allowed. Without them their tests are skipped.
 ensure_applications() {
   [[ ${FLOE_NO_INSTALL:-0} != 1 ]] || return 0
   local name pom home log=$WORK_DIR/install.log
-  for name in flink debezium; do
+  for name in flink debezium mirror-maker; do
     pom=$CHECKOUT/multi-jvm-tests/src/test/applications/$name/pom.xml
     home=$WORK_DIR/applications/$name
     ! cmp -s "$pom" "$home/pom.xml" || continue

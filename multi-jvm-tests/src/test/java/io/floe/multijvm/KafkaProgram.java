@@ -12,17 +12,14 @@ import org.apache.kafka.common.Uuid;
 /// A long-running program of Apache Kafka in a JVM of its own, with its log in a directory of the
 /// test. The system property `floe.test.kafka.classpath` selects the jars of another Kafka version.
 final class KafkaProgram implements AutoCloseable {
+  private static final String OTHER_KAFKA = "floe.test.kafka.classpath";
   private static final int STOP_SECONDS = 60;
 
   private final Process process;
   private final Path log;
 
   private KafkaProgram(Path directory, String name, String... mainAndArguments) throws IOException {
-    this(
-        System.getProperty("floe.test.kafka.classpath", Commands.jars()),
-        directory,
-        name,
-        mainAndArguments);
+    this(System.getProperty(OTHER_KAFKA, Commands.jars()), directory, name, mainAndArguments);
   }
 
   private KafkaProgram(String classPath, Path directory, String name, String... mainAndArguments)
@@ -92,10 +89,11 @@ final class KafkaProgram implements AutoCloseable {
     return new KafkaProgram(directory, "kafka", "kafka.Kafka", config.toString());
   }
 
-  /// Starts what `connect-mirror-maker.sh` starts.
-  static KafkaProgram mirrorMaker(Path directory, String properties) throws IOException {
+  /// Starts what `connect-mirror-maker.sh` starts, from a directory of jars.
+  static KafkaProgram mirrorMaker(Path jars, Path directory, String properties) throws IOException {
     Path config = Files.writeString(directory.resolve("mm2.properties"), properties);
     return new KafkaProgram(
+        System.getProperty(OTHER_KAFKA, jars.resolve("*").toString()),
         directory,
         "mirror-maker",
         "org.apache.kafka.connect.mirror.MirrorMaker",

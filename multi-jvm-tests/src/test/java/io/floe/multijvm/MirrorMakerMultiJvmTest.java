@@ -75,6 +75,7 @@ final class MirrorMakerMultiJvmTest {
 
   @Test
   void movesTopicsSettingsAndGroupsFromKafka() throws Exception {
+    Path jars = Applications.jars("mirror-maker");
     TestCluster cluster = fixture.onLoopback(ClusterOptions.of(3));
     try (KafkaProgram _ = KafkaProgram.broker(fixture.directory(), kafkaAddress)) {
       cluster.form(3);
@@ -82,7 +83,8 @@ final class MirrorMakerMultiJvmTest {
       try (Admin kafka = Admin.create(Map.of("bootstrap.servers", kafkaAddress));
           Admin floe = Admin.create(Map.of("bootstrap.servers", floeAddress))) {
         fill(kafka);
-        try (KafkaProgram mirror = KafkaProgram.mirrorMaker(fixture.directory(), properties())) {
+        try (KafkaProgram mirror =
+            KafkaProgram.mirrorMaker(jars, fixture.directory(), properties())) {
           topicsArrive(floe);
           recordsArrive();
           changesFollow(kafka, floe);

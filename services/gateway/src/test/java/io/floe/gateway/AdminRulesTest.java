@@ -28,6 +28,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The rules that [Admin] applies for every front end.
 final class AdminRulesTest {
@@ -71,6 +73,45 @@ final class AdminRulesTest {
         .isInstanceOf(TrimResult.NotAllowed.class);
     assertThat(get(admin.deleteRecords(Caller.NODE, all)).get(first))
         .isInstanceOf(TrimResult.Trimmed.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "errors.deadletterqueue.group.enable, true",
+    "remote.copy.lag.bytes, 1",
+    "remote.copy.lag.ms, 1"
+  })
+  void namesTheLevelThatATopicConfigOfKafka44Needs(String name, String value) {
+    TopicSpec topic = TopicSpec.of("t", 1, 1, Map.of(name, value));
+    for (FeatureLevel level : List.of(FeatureLevel.INITIAL, FeatureLevel.TIERING)) {
+      try (GatewayLog old = new GatewayLog(level)) {
+        old.register(GatewayLog.NODE, "127.0.0.1", 9092);
+        for (boolean validatesOnly : List.of(true, false)) {
+          assertThat(get(old.admin().createTopic(CLIENT, topic, validatesOnly)))
+              .asString()
+              .contains("INVALID_CONFIG", name, "feature level 8");
+        }
+      }
+    }
+    assertThat(get(admin.createTopic(CLIENT, topic, false))).isEqualTo(AdminResult.DONE);
+  }
+
+  @Test
+  void createsTheStateTopicOfShareGroupsOnlyForANodeAtLevelEight() {
+    TopicSpec state =
+        new TopicSpec(
+            TopicId.SHARE_GROUP_STATE, TopicNames.SHARE_GROUP_STATE, 1, 1, false, Map.of());
+    try (GatewayLog old = new GatewayLog(FeatureLevel.TIERING)) {
+      old.register(GatewayLog.NODE, "127.0.0.1", 9092);
+      assertThat(get(old.admin().createTopic(Caller.NODE, state, false)))
+          .asString()
+          .contains("feature level 8");
+    }
+    assertRefused(Reason.INVALID_NAME, admin.createTopic(CLIENT, state, false));
+    assertThat(get(admin.createTopic(Caller.NODE, state, false))).isEqualTo(AdminResult.DONE);
+    assertRefused(Reason.INVALID_REQUEST, admin.deleteTopic(CLIENT, state.id(), false));
+    assertRefused(
+        Reason.INVALID_REQUEST, admin.addPartitions(CLIENT, state.id(), 2, List.of(), false));
   }
 
   @Test

@@ -36,6 +36,8 @@ public final class TopicDefaultNames {
           Map.entry("min.cleanable.dirty.ratio", "log.cleaner.min.cleanable.ratio"),
           Map.entry("min.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms"),
           Map.entry("preallocate", "log.preallocate"),
+          Map.entry("remote.copy.lag.bytes", "log.remote.copy.lag.bytes"),
+          Map.entry("remote.copy.lag.ms", "log.remote.copy.lag.ms"),
           Map.entry("retention.bytes", "log.retention.bytes"),
           Map.entry("retention.ms", "log.retention.ms"),
           Map.entry("segment.bytes", "log.segment.bytes"),

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: none.
 final class MetadataImages {
-  /// Who has the replicas matters only for racks, and those are left out: no assignor of Kafka 4.3
+  /// Who has the replicas matters only for racks, and those are left out: no assignor of Kafka 4.4
   /// looks at them, and with them a group would be assigned anew for each copy that moves.
   private static final int NODE = 0;
 

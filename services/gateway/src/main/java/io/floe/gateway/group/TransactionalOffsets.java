@@ -55,6 +55,10 @@ public final class TransactionalOffsets implements OffsetsParticipant {
     for (TxnOffsetCommitRequestTopic topic : request.topics()) {
       TopicRecord record = state.topic(topic.name());
       TxnOffsetCommitRequestTopic kept = new TxnOffsetCommitRequestTopic().setName(topic.name());
+      if (record != null) {
+        // Stored with the offset, so that it does not apply to a later topic of the same name.
+        kept.setTopicId(MetadataImages.uuid(record.id()));
+      }
       for (var partition : topic.partitions()) {
         if (record != null && record.partition(partition.partitionIndex()) != null) {
           kept.partitions().add(partition);

@@ -35,6 +35,7 @@ final class RequestItems {
           ApiKeys.DESCRIBE_LOG_DIRS,
           ApiKeys.ALTER_REPLICA_LOG_DIRS,
           ApiKeys.ADD_PARTITIONS_TO_TXN,
+          ApiKeys.DESCRIBE_PRODUCERS,
           ApiKeys.UPDATE_FEATURES,
           ApiKeys.SHARE_FETCH,
           ApiKeys.SHARE_ACKNOWLEDGE,

@@ -30,9 +30,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -90,6 +93,23 @@ final class TransactionalOffsetsTest {
     node.end(1, true);
     node.end(1, true);
     assertThat(committed()).containsEntry(FIRST, CommittedOffset.of(12));
+  }
+
+  @Test
+  void anOffsetDoesNotApplyToAnotherTopicOfTheSameName() {
+    node.commit(1, offset(0, 11));
+    node.end(1, true);
+    assertThat(offsetOfTopic(MetadataImages.uuid(node.log.topic("t").id()))).isEqualTo(11);
+    assertThat(offsetOfTopic(new Uuid(1, 2))).isEqualTo(-1);
+  }
+
+  private long offsetOfTopic(Uuid id) {
+    var topic =
+        new OffsetFetchRequestTopics().setName("t").setTopicId(id).setPartitionIndexes(List.of(0));
+    var query = new OffsetFetchRequestGroup().setGroupId("g").setTopics(List.of(topic));
+    var context = GroupRpc.context(ApiKeys.OFFSET_FETCH, (short) 9);
+    var found = join(node.groups.service().fetchOffsets(context, query, true));
+    return found.topics().getFirst().partitions().getFirst().committedOffset();
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigNotes;
 import io.floe.model.metadata.TopicConfigRules;
+import io.floe.model.metadata.TopicDefaultNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.junit.jupiter.api.Test;
 
@@ -75,6 +77,12 @@ final class TopicConfigRulesTest {
     for (TopicConfig config : RULES.all()) {
       assertThat(RULES.problem(config.name(), config.defaultValue())).isNull();
     }
+  }
+
+  @Test
+  void namesTheDefaultsAsKafkasBrokerDoes() {
+    ServerTopicConfigSynonyms.TOPIC_CONFIG_SYNONYMS.forEach(
+        (name, brokerName) -> assertThat(TopicDefaultNames.brokerName(name)).isEqualTo(brokerName));
   }
 
   @Test

@@ -145,7 +145,7 @@ public final class BenchMain implements Runnable {
   @Command(
       name = "server",
       mixinStandardHelpOptions = true,
-      description = "Throughput, CPU and latency of the servers: Floe, Kafka 4.3 and the device.")
+      description = "Throughput, CPU and latency of the servers: Floe, Kafka 4.4 and the device.")
   static final class Server extends Subcommand {
     @Mixin ServerBenchmark.Options load;
 
@@ -226,7 +226,7 @@ public final class BenchMain implements Runnable {
   @Command(
       name = "groups",
       mixinStandardHelpOptions = true,
-      description = "Consumer groups: rebalance, fan-out, fail-over. Floe and Kafka 4.3.")
+      description = "Consumer groups: rebalance, fan-out, fail-over. Floe and Kafka 4.4.")
   static final class Groups extends Subcommand {
     Groups() {
       super("groups", GroupBenchmark::run);
@@ -236,7 +236,7 @@ public final class BenchMain implements Runnable {
   @Command(
       name = "commits",
       mixinStandardHelpOptions = true,
-      description = "Offset commits on one node and on three. Floe and Kafka 4.3.")
+      description = "Offset commits on one node and on three. Floe and Kafka 4.4.")
   static final class Commits extends Subcommand {
     Commits() {
       super("commits", CommitBenchmark::run);
@@ -246,7 +246,7 @@ public final class BenchMain implements Runnable {
   @Command(
       name = "transactions",
       mixinStandardHelpOptions = true,
-      description = "Transactions and committed reads on three nodes. Floe and Kafka 4.3.")
+      description = "Transactions and committed reads on three nodes. Floe and Kafka 4.4.")
   static final class Transactions extends Subcommand {
     Transactions() {
       super("transactions", TransactionBenchmark::run);
@@ -257,7 +257,7 @@ public final class BenchMain implements Runnable {
       name = "compaction",
       mixinStandardHelpOptions = true,
       description =
-          "A compaction pass: its memory with 20 million keys, its rate beside Kafka 4.3, and"
+          "A compaction pass: its memory with 20 million keys, its rate beside Kafka 4.4, and"
               + " produce latency while it runs.")
   static final class Compaction extends Subcommand {
     @Mixin CompactionBenchmark.Parts parts;
@@ -303,7 +303,7 @@ public final class BenchMain implements Runnable {
   @Command(
       name = "validation",
       mixinStandardHelpOptions = true,
-      description = "Time to validate a produced batch, for each codec. Floe and Kafka 4.3.")
+      description = "Time to validate a produced batch, for each codec. Floe and Kafka 4.4.")
   static final class Validation extends Subcommand {
     Validation() {
       super("validation", ValidationBenchmark::run);
@@ -323,7 +323,7 @@ public final class BenchMain implements Runnable {
   @Command(
       name = "security",
       mixinStandardHelpOptions = true,
-      description = "What TLS costs Floe and Kafka 4.3, and what ACLs cost Floe.")
+      description = "What TLS costs Floe and Kafka 4.4, and what ACLs cost Floe.")
   static final class Security extends Subcommand {
     Security() {
       super("security", SecurityBenchmark::run);

@@ -75,7 +75,7 @@ public final class FailoverBenchmark {
         defaultValue = "crash,wide,silence,restart,kafka",
         description = {
           "crash (SIGKILL, 12 partitions), wide (1,000 partitions), silence (SIGSTOP), restart,"
-              + " kafka (crash on Kafka 4.3), or saturation (no fault; one run of --seconds, 30"
+              + " kafka (crash on Kafka 4.4), or saturation (no fault; one run of --seconds, 30"
               + " minutes by default).",
           "Default: ${DEFAULT-VALUE}."
         })
