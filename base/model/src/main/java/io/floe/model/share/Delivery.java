@@ -21,6 +21,9 @@ public final class Delivery {
   /// Acquired records that are at most so many offsets apart are worth reading together.
   private static final int READ_GAP_MAX = 256;
 
+  /// The most bytes of a record before its key: length, attributes, two deltas and key length.
+  private static final int RECORD_PREFIX_BYTES_MAX = 5 + 1 + 10 + 5 + 5;
+
   private final LockOwner owner;
   private final List<AcquiredRange> acquired;
   private final int bytesMax;
@@ -54,6 +57,9 @@ public final class Delivery {
 
   /// How many offsets from [#nextOffset] on the next read should cover.
   public long nextSpan() {
+    if (isComplete()) {
+      return 0;
+    }
     int last = range;
     while (last + 1 < acquired.size()
         && acquired.get(last + 1).firstOffset() - acquired.get(last).lastOffset() <= READ_GAP_MAX) {
@@ -82,9 +88,12 @@ public final class Delivery {
     }
   }
 
-  /// Takes a read that found no record below `end`.
+  /// Takes a read that found no record below `end`, or none beyond those that were added. A
+  /// full delivery ignores it, because it has left out records.
   public void skipTo(long end) {
-    passTo(end, missing);
+    if (!isFull) {
+      passTo(end, missing);
+    }
   }
 
   private void passTo(long end, List<AcquiredRange> target) {
@@ -157,8 +166,8 @@ public final class Delivery {
       }
       if (index < acquired.size() && acquired.get(index).firstOffset() <= current) {
         boolean isFirst = output.position() == 0 && copy.isEmpty();
-        if (!isFirst
-            && (long) output.position() + copy.sizeBytes() + records.recordSize() > bytesMax) {
+        long sizeBytes = (long) copy.sizeBytes() + RECORD_PREFIX_BYTES_MAX + records.contentSize();
+        if (!isFirst && output.position() + sizeBytes > bytesMax) {
           return current;
         }
         copy.copy(records);

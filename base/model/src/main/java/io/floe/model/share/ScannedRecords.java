@@ -24,12 +24,10 @@ public final class ScannedRecords {
   private final boolean[] endsBatch;
   private final long fromOffset;
   private final boolean hashesKeys;
-  private final ShareRules rules;
   private int size;
   private long nextOffset;
 
-  ScannedRecords(long fromOffset, int recordsMax, boolean hashesKeys, ShareRules rules) {
-    this.rules = rules;
+  ScannedRecords(long fromOffset, int recordsMax, boolean hashesKeys) {
     this.fromOffset = fromOffset;
     this.hashesKeys = hashesKeys;
     offsets = new long[recordsMax];
@@ -54,22 +52,25 @@ public final class ScannedRecords {
     VisibleBatches visible = VisibleBatches.of(aborts);
     for (int at = batches.position(); at < batches.limit() && size < offsets.length; ) {
       int sizeBytes = checkedSize(batches, at);
-      long base = BatchHeader.baseOffset(batches, at);
       long end = BatchHeader.nextOffset(batches, at);
-      long first = Math.max(base, rules.firstInBatch(fromOffset, base));
-      boolean isWhole = true;
-      if (visible.contains(batches, at)) {
-        isWhole =
-            !hashesKeys && BatchHeader.recordCount(batches, at) == end - base
-                ? addDense(first, end)
-                : SharedReaders.read(batches, at, records -> addEach(records, first));
-        if (isWhole && size > 0) {
-          endsBatch[size - 1] = true;
-        }
-      }
+      boolean isWhole = !visible.contains(batches, at) || addBatch(batches, at, end);
       nextOffset = isWhole ? Math.max(nextOffset, end) : offsets[size - 1] + 1;
       at += sizeBytes;
     }
+  }
+
+  /// Returns whether all of its records had room.
+  private boolean addBatch(ByteBuffer batches, int at, long end) {
+    long base = BatchHeader.baseOffset(batches, at);
+    long first = Math.max(base, nextOffset);
+    boolean isWhole =
+        !hashesKeys && BatchHeader.recordCount(batches, at) == end - base
+            ? addDense(first, end)
+            : SharedReaders.read(batches, at, records -> addEach(records, first));
+    if (isWhole && size > 0) {
+      endsBatch[size - 1] = true;
+    }
+    return isWhole;
   }
 
   /// The size of an intact batch. A damaged header could hide records, and Kafka's client rejects
@@ -95,19 +96,23 @@ public final class ScannedRecords {
     return offset >= end;
   }
 
+  /// Adds nothing if a record turns out to be invalid.
   private boolean addEach(RecordCursor records, long first) {
+    int index = size;
     while (records.next()) {
       if (records.offset() < first) {
         continue;
       }
-      if (size == offsets.length) {
+      if (index == offsets.length) {
+        size = index;
         return false;
       }
       if (hashesKeys) {
-        keys[size] = hash(records);
+        keys[index] = hash(records);
       }
-      offsets[size++] = records.offset();
+      offsets[index++] = records.offset();
     }
+    size = index;
     return true;
   }
 
@@ -124,9 +129,12 @@ public final class ScannedRecords {
     return hash == NO_KEY ? 1 : hash;
   }
 
-  /// Takes a read that found no record below `offset`.
+  /// Takes a read that found no record below `offset`, or none beyond those that were added.
+  /// A full scan ignores it, because it may have left out records.
   public void skipTo(long offset) {
-    nextOffset = Math.max(nextOffset, offset);
+    if (size < offsets.length) {
+      nextOffset = Math.max(nextOffset, offset);
+    }
   }
 
   public int size() {

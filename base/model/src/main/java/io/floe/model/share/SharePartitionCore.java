@@ -1,6 +1,5 @@
 package io.floe.model.share;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,15 +44,12 @@ public final class SharePartitionCore {
   private final ObjLongConsumer<ShareOutcome> counter;
   private final ShareWindow window = new ShareWindow();
   private final KeySet heldKeys = new KeySet();
-
-  /// What the loaded state says about offsets from `scanOffset` on.
-  private final ArrayDeque<ShareState.Range> loaded;
+  private final ScanPosition scan;
 
   /// The first write after each session began.
   private final Map<LockOwner, Long> members = new HashMap<>();
 
   private SharePolicy policy;
-  private long scanOffset;
 
   /// The offset after the last record that is known to have been delivered.
   private long deliveredEnd;
@@ -81,11 +77,12 @@ public final class SharePartitionCore {
     this.policy = policy;
     this.rules = rules;
     this.counter = counter;
-    loaded = new ArrayDeque<>(stored.ranges());
-    scanOffset = stored.startOffset();
-    committedStart = scanOffset;
-    deliveredEnd = loaded.isEmpty() ? scanOffset : loaded.getLast().lastOffset() + 1;
-    skipTo(scanOffset);
+    scan = new ScanPosition(stored);
+    committedStart = stored.startOffset();
+    writtenStart = committedStart;
+    List<ShareState.Range> ranges = stored.ranges();
+    deliveredEnd =
+        ranges.isEmpty() ? committedStart : ranges.get(ranges.size() - 1).lastOffset() + 1;
   }
 
   public SharePolicy policy() {
@@ -122,7 +119,7 @@ public final class SharePartitionCore {
     members.remove(member);
     for (int slot = 0; slot < window.size(); slot++) {
       if (member.equals(window.owner(slot))) {
-        fail(slot, ShareOutcome.RELEASED, nowMillis);
+        endLock(slot, ShareOutcome.RELEASED, nowMillis);
       }
     }
   }
@@ -141,11 +138,11 @@ public final class SharePartitionCore {
 
   /// The first offset that has not been examined.
   public long scanOffset() {
-    return scanOffset;
+    return scan.offset();
   }
 
   public boolean hasRoom() {
-    return window.size() < policy.unfinishedMax() && scanOffset < spanEnd();
+    return window.size() < policy.unfinishedMax() && scan.offset() < spanEnd();
   }
 
   private long spanEnd() {
@@ -156,76 +153,73 @@ public final class SharePartitionCore {
   ///
   /// @param endOffset of what can be read
   public ScannedRecords beginScan(long endOffset) {
-    long wanted = Math.min(policy.unfinishedMax() - window.size(), endOffset - scanOffset);
-    return new ScannedRecords(
-        scanOffset, (int) Math.max(1, wanted), policy.isOrderedByKey(), rules);
+    long wanted = Math.min(policy.unfinishedMax() - window.size(), endOffset - scan.offset());
+    return new ScannedRecords(scan.offset(), (int) Math.max(1, wanted), policy.isOrderedByKey());
   }
 
   /// Adds scanned records to the window, as far as it has room.
+  ///
+  /// Errors: `IllegalArgumentException` for a scan that begins beyond the scan offset. Another core
+  /// began it, and the records in between would be lost.
   public void admit(ScannedRecords scanned, long nowMillis) {
-    long before = scanOffset;
-    int index = 0;
-    for (; index < scanned.size(); index++) {
+    if (scanned.fromOffset() > scan.offset()) {
+      throw new IllegalArgumentException(
+          "a scan from offset %d is beyond the scan offset %d"
+              .formatted(scanned.fromOffset(), scan.offset()));
+    }
+    for (int index = 0; index < scanned.size(); index++) {
       long offset = scanned.offset(index);
-      skipTo(offset);
-      // A record that was finished since the scan began, or before the load.
-      if (offset < scanOffset && offset >= scanned.fromOffset()) {
-        continue;
+      skipTo(offset, false);
+      // Otherwise it was finished before the load, or passed since this scan began.
+      if (offset >= scan.offset()) {
+        if (!hasRoom()) {
+          return;
+        }
+        int slot = track(scanned.key(index), scanned.endsBatch(index));
+        if (window.state(slot) == RecordState.AVAILABLE && window.deliveries(slot) > 0) {
+          delay(slot, nowMillis);
+        }
       }
-      if (!hasRoom()) {
-        break;
-      }
-      admit(offset, scanned.key(index), scanned.endsBatch(index), nowMillis);
     }
-    if (index == scanned.size()) {
-      skipTo(scanned.nextOffset());
-    }
-    // No acknowledgement will store this progress, and the lag would never reach 0.
-    isChanged |= window.size() == 0 && scanOffset > before;
+    skipTo(scanned.nextOffset(), false);
+    storeSkippedOffsets();
   }
 
-  private void admit(long offset, long key, boolean endsBatch, long nowMillis) {
-    ShareState.Range known = loaded.peek();
-    if (known != null && known.firstOffset() > offset) {
-      known = null;
-    }
+  /// Adds the record at the scan offset to the window, in the state that was loaded for it.
+  private int track(long key, boolean endsBatch) {
+    ShareState.Range known = scan.loadedRange();
     int deliveries = known == null ? 0 : known.deliveryCount();
     int slot =
         window.add(
-            offset,
+            scan.offset(),
             rules.keyOnAdmission(key, known != null),
             deliveries,
             endsBatch,
             policy.unfinishedMax());
-    scanOffset = offset + 1;
+    scan.next();
     if (known != null && known.state() == RecordState.ARCHIVING) {
       giveUp(slot, deliveries < policy.deliveriesMax());
-    } else if (deliveries > 0) {
-      delay(slot, nowMillis);
     }
     mayHaveEligible = true;
-    skipTo(scanOffset);
+    return slot;
   }
 
-  /// Finishes the offsets up to `target`, which have no record, and passes those after it that were
-  /// finished before the load.
-  private void skipTo(long target) {
-    long from = scanOffset;
-    scanOffset = Math.max(scanOffset, Math.min(target, spanEnd()));
-    for (ShareState.Range range = loaded.peek();
-        range != null && range.firstOffset() <= scanOffset;
-        range = loaded.peek()) {
-      if (range.state() == RecordState.FINISHED) {
-        scanOffset = Math.max(scanOffset, range.lastOffset() + 1);
-      } else {
-        long end = Math.min(scanOffset, range.lastOffset() + 1);
-        count(ShareOutcome.REMOVED, end - Math.max(from, range.firstOffset()));
-        if (range.lastOffset() >= scanOffset) {
-          return;
-        }
+  /// Finishes the offsets below `target`, which have no record, unless the window runs out of room.
+  /// One that was loaded as archiving enters the window, so that its dead letter is still written.
+  private void skipTo(long target, boolean hadRecords) {
+    while (scan.offset() < target) {
+      count(ShareOutcome.REMOVED, scan.skipTo(Math.min(target, spanEnd()), hadRecords));
+      if (scan.offset() >= target || !hasRoom()) {
+        return;
       }
-      loaded.remove();
+      track(ScannedRecords.NO_KEY, false);
     }
+  }
+
+  /// With an empty window, no acknowledgement will store the offsets that a scan has passed, and
+  /// the lag would never reach 0.
+  private void storeSkippedOffsets() {
+    isChanged |= window.size() == 0 && scan.offset() > writtenStart;
   }
 
   /// Finishes the records that retention has removed. A member may still acknowledge one that it
@@ -238,17 +232,9 @@ public final class SharePartitionCore {
         count(ShareOutcome.REMOVED, 1);
       }
     }
-    long end = Math.min(logStartOffset, spanEnd());
-    if (scanOffset < end) {
-      long neverDelivered = end - scanOffset;
-      for (ShareState.Range range : loaded) {
-        long from = Math.max(scanOffset, range.firstOffset());
-        neverDelivered -= Math.max(0, Math.min(end, range.lastOffset() + 1) - from);
-      }
-      count(ShareOutcome.REMOVED, neverDelivered);
-      skipTo(end);
-      isChanged = true;
-    }
+    long before = scan.offset();
+    skipTo(logStartOffset, true);
+    isChanged |= scan.offset() > before;
   }
 
   // ---- acquiring
@@ -297,7 +283,7 @@ public final class SharePartitionCore {
   /// @return null if there is nothing to acquire
   public @Nullable Delivery acquire(
       LockOwner member, int recordsMax, boolean completesBatch, int bytesMax, long nowMillis) {
-    if (!mayHaveEligible || !isVerified(member)) {
+    if (recordsMax <= 0 || !mayHaveEligible || !isVerified(member)) {
       return null;
     }
     List<AcquiredRange> ranges = new ArrayList<>();
@@ -357,21 +343,21 @@ public final class SharePartitionCore {
   /// @return the records to send; their locks start now
   public List<AcquiredRange> settle(Delivery delivery, boolean isLeaderConfirmed, long nowMillis) {
     LockOwner member = delivery.owner();
-    if (!rules.mayDeliver(isLeaderConfirmed)) {
+    if (!isLeaderConfirmed) {
       forEachHeld(member, delivery.acquired(), 0, this::unlock);
       return List.of();
     }
     forEachHeld(member, delivery.acquired(), delivery.unreadFrom(), this::unlock);
     count(ShareOutcome.REMOVED, forEachHeld(member, delivery.missing(), 0, this::finish));
-    long deadlineMillis = nowMillis + policy.lockMillis();
-    int held =
-        forEachHeld(member, delivery.found(), 0, slot -> window.setDeadline(slot, deadlineMillis));
-    nextDeadlineMillis = Math.min(nextDeadlineMillis, deadlineMillis);
+    int held = forEachHeld(member, delivery.found(), 0, slot -> {});
     if (held < delivery.found().stream().mapToInt(AcquiredRange::recordCount).sum()) {
       // Locks ended during the read, and other members may have those records by now.
       forEachHeld(member, delivery.found(), 0, this::unlock);
       return List.of();
     }
+    long deadlineMillis = nowMillis + policy.lockMillis();
+    forEachHeld(member, delivery.found(), 0, slot -> window.markSent(slot, deadlineMillis));
+    nextDeadlineMillis = Math.min(nextDeadlineMillis, deadlineMillis);
     return delivery.found();
   }
 
@@ -380,14 +366,16 @@ public final class SharePartitionCore {
     mayHaveEligible = true;
   }
 
-  /// Visits the records from `fromOffset` on that are still locked for this delivery.
+  /// Visits the records from `fromOffset` on that are still locked for this delivery, and not sent.
   private int forEachHeld(
       LockOwner member, List<AcquiredRange> ranges, long fromOffset, IntConsumer action) {
     int count = 0;
     for (AcquiredRange range : ranges) {
       int slot = window.ceiling(Math.max(fromOffset, range.firstOffset()));
       for (; slot < window.size() && window.offset(slot) <= range.lastOffset(); slot++) {
-        if (member.equals(window.owner(slot)) && window.deliveries(slot) == range.deliveryCount()) {
+        if (window.isUnsent(slot)
+            && member.equals(window.owner(slot))
+            && window.deliveries(slot) == range.deliveryCount()) {
           action.accept(slot);
           count++;
         }
@@ -462,7 +450,7 @@ public final class SharePartitionCore {
     for (int slot = window.ceiling(offset); offset <= each.lastOffset(); slot++, offset++) {
       LockOwner holder =
           slot < window.size() && window.offset(slot) == offset ? window.owner(slot) : null;
-      if (holder == null || !rules.holdsLock(holder, member)) {
+      if (holder == null || window.isUnsent(slot) || !rules.holdsLock(holder, member)) {
         return new AcknowledgeResult.NotHeld(
             "the member does not hold the lock of the record at offset " + offset);
       }
@@ -486,6 +474,16 @@ public final class SharePartitionCore {
         window.setDeadline(slot, deadlineMillis);
         nextDeadlineMillis = Math.min(nextDeadlineMillis, deadlineMillis);
       }
+    }
+  }
+
+  /// Ends a lock without an acknowledgement. A record that is still being read has not been
+  /// delivered, so a slow read does not use up its deliveries.
+  private void endLock(int slot, ShareOutcome cause, long nowMillis) {
+    if (window.isUnsent(slot)) {
+      unlock(slot);
+    } else {
+      fail(slot, cause, nowMillis);
     }
   }
 
@@ -523,7 +521,6 @@ public final class SharePartitionCore {
   private void finish(int slot) {
     window.become(slot, RecordState.FINISHED);
     isChanged = true;
-    mayHaveEligible |= !rules.holdsKey(RecordState.FINISHED);
   }
 
   private void count(ShareOutcome outcome, long records) {
@@ -552,7 +549,7 @@ public final class SharePartitionCore {
       if (window.deadlineMillis(slot) > nowMillis) {
         nextDeadlineMillis = Math.min(nextDeadlineMillis, window.deadlineMillis(slot));
       } else if (window.state(slot) == RecordState.ACQUIRED) {
-        fail(slot, ShareOutcome.TIMED_OUT, nowMillis);
+        endLock(slot, ShareOutcome.TIMED_OUT, nowMillis);
       } else {
         window.become(slot, RecordState.AVAILABLE);
         mayHaveEligible = true;
@@ -582,7 +579,7 @@ public final class SharePartitionCore {
     while (slot < window.size() && rules.mayPass(window.state(slot))) {
       slot++;
     }
-    long start = slot < window.size() ? window.offset(slot) : scanOffset;
+    long start = slot < window.size() ? window.offset(slot) : scan.offset();
     ShareState.Builder ranges = new ShareState.Builder();
     long next = start;
     for (; slot < window.size(); slot++) {
@@ -595,16 +592,13 @@ public final class SharePartitionCore {
       next = offset + 1;
       int ended = window.deliveries(slot) - (state == RecordState.ACQUIRED ? 1 : 0);
       if (state == RecordState.ARCHIVING) {
-        ranges.add(offset, offset, rules.storedWhileArchiving(), ended);
+        ranges.add(offset, offset, RecordState.ARCHIVING, ended);
       } else if (ended > 0) {
         ranges.add(offset, offset, RecordState.AVAILABLE, ended);
       }
     }
-    ranges.add(next, scanOffset - 1, RecordState.FINISHED, 0);
-    for (ShareState.Range range : loaded) {
-      long first = Math.max(scanOffset, range.firstOffset());
-      ranges.add(first, range.lastOffset(), range.state(), range.deliveryCount());
-    }
+    ranges.add(next, scan.offset() - 1, RecordState.FINISHED, 0);
+    scan.addLoadedTo(ranges);
     return ranges.build(start);
   }
 
@@ -613,6 +607,7 @@ public final class SharePartitionCore {
     committedWrite = lastWrite;
     committedStart = writtenStart;
     window.removeCommitted();
+    storeSkippedOffsets();
     mayHaveEligible = true;
   }
 
@@ -668,12 +663,12 @@ public final class SharePartitionCore {
       boolean isInOrder = slot == 0 || window.offset(slot - 1) < offset;
       boolean isLocked = window.state(slot) == RecordState.ACQUIRED;
       if (!isInOrder
-          || offset >= scanOffset
+          || offset >= scan.offset()
           || isLocked != (owner != null && members.containsKey(owner))
           || (window.hasDeadline(slot) && window.deadlineMillis(slot) < nextDeadlineMillis)) {
         throw new IllegalStateException(
             "the record at offset %d is %s with owner %s, and the scan offset is %d"
-                .formatted(offset, window.state(slot), owner, scanOffset));
+                .formatted(offset, window.state(slot), owner, scan.offset()));
       }
     }
   }

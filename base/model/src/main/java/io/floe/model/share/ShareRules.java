@@ -21,11 +21,6 @@ public class ShareRules {
     return sessionWrite <= committedWrite;
   }
 
-  /// Whether records may be sent. A replaced leader may deliver what its successor has finished.
-  protected boolean mayDeliver(boolean isLeaderConfirmed) {
-    return isLeaderConfirmed;
-  }
-
   protected boolean holdsLock(LockOwner holder, LockOwner member) {
     return holder.session() == member.session();
   }
@@ -50,15 +45,5 @@ public class ShareRules {
   /// Whether the stored start offset may pass a record.
   protected boolean mayPass(RecordState state) {
     return state == RecordState.FINISHED;
-  }
-
-  /// The state that is stored for a record whose dead letter is not written yet.
-  protected RecordState storedWhileArchiving() {
-    return RecordState.ARCHIVING;
-  }
-
-  /// Where a partition begins to read after a load, when the start offset is inside a batch.
-  protected long firstInBatch(long scanOffset, long batchBaseOffset) {
-    return scanOffset;
   }
 }

@@ -22,6 +22,9 @@ final class ShareWindow {
 
   private static final byte REJECTED = 8;
 
+  /// The record is locked, and is still being read from the log.
+  private static final byte UNSENT = 16;
+
   private long[] offsets = new long[INITIAL_CAPACITY];
   private long[] keys = new long[INITIAL_CAPACITY];
   private long[] deadlines = new long[INITIAL_CAPACITY];
@@ -103,6 +106,10 @@ final class ShareWindow {
     return (flags[slot] & REJECTED) != 0;
   }
 
+  boolean isUnsent(int slot) {
+    return (flags[slot] & UNSENT) != 0;
+  }
+
   boolean isArchivingCommitted(int slot) {
     return states[slot] == RecordState.ARCHIVING && (flags[slot] & COMMITTED) != 0;
   }
@@ -112,6 +119,12 @@ final class ShareWindow {
     owners[slot] = owner;
     deadlines[slot] = deadlineMillis;
     deliveries[slot]++;
+    flags[slot] |= UNSENT;
+  }
+
+  void markSent(int slot, long deadlineMillis) {
+    deadlines[slot] = deadlineMillis;
+    flags[slot] &= ~UNSENT;
   }
 
   /// Undoes [#lock] for a record that was not sent.
@@ -126,12 +139,15 @@ final class ShareWindow {
 
   void archive(int slot, boolean isRejected) {
     become(slot, RecordState.ARCHIVING);
-    flags[slot] |= isRejected ? REJECTED : 0;
+    if (isRejected) {
+      flags[slot] |= REJECTED;
+    }
   }
 
   void become(int slot, RecordState state) {
     states[slot] = state;
     owners[slot] = null;
+    flags[slot] &= ~UNSENT;
     flags[slot] |= UNWRITTEN;
   }
 
@@ -148,6 +164,10 @@ final class ShareWindow {
     for (int slot = 0; slot < size; slot++) {
       boolean isWritten = (flags[slot] & UNWRITTEN) == 0;
       if (isWritten && states[slot] == RecordState.FINISHED) {
+        // Otherwise the rest of this batch would count as part of the next one.
+        if (kept > 0 && endsBatch(slot)) {
+          flags[kept - 1] |= ENDS_BATCH;
+        }
         continue;
       }
       boolean isArchived = isWritten && states[slot] == RecordState.ARCHIVING;
