@@ -88,8 +88,8 @@ public final class Delivery {
     }
   }
 
-  /// Takes a read that found no record below `end`, or none beyond those that were added. A
-  /// full delivery ignores it, because it has left out records.
+  /// Takes a read that found no record below `end`, or none beyond those that were added. A full
+  /// delivery ignores it, because it has left out records.
   public void skipTo(long end) {
     if (!isFull) {
       passTo(end, missing);

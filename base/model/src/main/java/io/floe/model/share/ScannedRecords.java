@@ -129,8 +129,8 @@ public final class ScannedRecords {
     return hash == NO_KEY ? 1 : hash;
   }
 
-  /// Takes a read that found no record below `offset`, or none beyond those that were added.
-  /// A full scan ignores it, because it may have left out records.
+  /// Takes a read that found no record below `offset`, or none beyond those that were added. A full
+  /// scan ignores it, because it may have left out records.
   public void skipTo(long offset) {
     if (size < offsets.length) {
       nextOffset = Math.max(nextOffset, offset);

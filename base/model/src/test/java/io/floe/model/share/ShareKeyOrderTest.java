@@ -1,23 +1,26 @@
 package io.floe.model.share;
 
-import java.util.List;
-import org.junit.jupiter.api.Test;
+import static io.floe.model.share.Acknowledgement.Type.ACCEPT;
+import static io.floe.model.share.Acknowledgement.Type.REJECT;
+import static io.floe.model.share.Acknowledgement.Type.RELEASE;
 import static io.floe.model.share.TestPartition.A;
 import static io.floe.model.share.TestPartition.B;
 import static io.floe.model.share.TestPartition.LOCK_MILLIS;
+import static io.floe.model.share.TestPartition.archiving;
 import static io.floe.model.share.TestPartition.configs;
 import static io.floe.model.share.TestPartition.state;
-import static io.floe.model.share.TestPartition.archiving;
-import static io.floe.model.share.Acknowledgement.Type.ACCEPT;
-import static io.floe.model.share.Acknowledgement.Type.RELEASE;
-import static io.floe.model.share.Acknowledgement.Type.REJECT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
 /// Key order, dead letters and the status of a [SharePartitionCore].
 class ShareKeyOrderTest {
   @Test
   void deliversOneRecordOfEachKeyAndAllWithoutAKey() {
-    assertThat(configs().orderedByKey().over("aab--bca").fetch(A)).containsExactly(0L, 2L, 3L, 4L, 6L);
+    assertThat(configs().orderedByKey().over("aab--bca").fetch(A))
+        .containsExactly(0L, 2L, 3L, 4L, 6L);
     assertThat(configs().over("aab").fetch(A)).containsExactly(0L, 1L, 2L);
   }
 
@@ -147,7 +150,9 @@ class ShareKeyOrderTest {
 
     partition.reload();
     assertThat(partition.commit()).isEqualTo(state(0, archiving(0, 0, 1), archiving(1, 1, 2)));
-    assertThat(partition.core.deadLetters(9)).extracting(DeadLetter::offset).containsExactly(0L, 1L);
+    assertThat(partition.core.deadLetters(9))
+        .extracting(DeadLetter::offset)
+        .containsExactly(0L, 1L);
   }
 
   @Test
@@ -159,7 +164,9 @@ class ShareKeyOrderTest {
     for (long offset = 0; offset < 2; offset++) {
       partition.core.logStartsAt(3);
       partition.commit();
-      assertThat(partition.core.deadLetters(9)).extracting(DeadLetter::offset).containsExactly(offset);
+      assertThat(partition.core.deadLetters(9))
+          .extracting(DeadLetter::offset)
+          .containsExactly(offset);
       partition.core.deadLettered(partition.core.deadLetters(9));
       partition.commit();
     }
@@ -177,18 +184,28 @@ class ShareKeyOrderTest {
 
   @Test
   void theStatusCountsEachRecordOnceAndNamesFailingBlockersFirst() {
-    TestPartition partition = configs().orderedByKey().deadLetters().backoff(500, 500).over("abcaaaabbcd");
+    TestPartition partition =
+        configs().orderedByKey().deadLetters().backoff(500, 500).over("abcaaaabbcd");
     partition.fetch(A, 3);
     partition.acknowledge(A, RELEASE, 1);
     partition.acknowledge(A, REJECT, 2);
     partition.pass(100);
 
     assertThat(partition.status())
-        .isEqualTo(new ShareStatus(0, 1, 1, 1, 7, 1, false,
+        .isEqualTo(
+            new ShareStatus(
+                0,
+                1,
+                1,
+                1,
+                7,
+                1,
+                false,
                 List.of(
                     new ShareStatus.Blocker(1, RecordState.DELAYED, 1, null, 400, 2),
                     new ShareStatus.Blocker(2, RecordState.ARCHIVING, 1, null, 0, 1),
-                    new ShareStatus.Blocker(0, RecordState.ACQUIRED, 1, "a", LOCK_MILLIS - 100, 4))));
+                    new ShareStatus.Blocker(
+                        0, RecordState.ACQUIRED, 1, "a", LOCK_MILLIS - 100, 4))));
   }
 
   @Test

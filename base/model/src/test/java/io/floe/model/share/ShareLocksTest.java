@@ -1,24 +1,25 @@
 package io.floe.model.share;
 
-import org.junit.jupiter.params.provider.Arguments;
-import java.util.Arrays;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
+import static io.floe.model.share.Acknowledgement.Type.ACCEPT;
+import static io.floe.model.share.Acknowledgement.Type.REJECT;
+import static io.floe.model.share.Acknowledgement.Type.RELEASE;
+import static io.floe.model.share.Acknowledgement.Type.RENEW;
 import static io.floe.model.share.TestPartition.A;
 import static io.floe.model.share.TestPartition.B;
 import static io.floe.model.share.TestPartition.LOCK_MILLIS;
-import static io.floe.model.share.TestPartition.configs;
-import static io.floe.model.share.TestPartition.state;
-import static io.floe.model.share.TestPartition.finished;
 import static io.floe.model.share.TestPartition.available;
-import static io.floe.model.share.Acknowledgement.Type.ACCEPT;
-import static io.floe.model.share.Acknowledgement.Type.RELEASE;
-import static io.floe.model.share.Acknowledgement.Type.REJECT;
-import static io.floe.model.share.Acknowledgement.Type.RENEW;
+import static io.floe.model.share.TestPartition.configs;
+import static io.floe.model.share.TestPartition.finished;
+import static io.floe.model.share.TestPartition.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
+
+import java.util.Arrays;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Acquisition, locks, acknowledgements and writes of a [SharePartitionCore].
 class ShareLocksTest {
@@ -63,7 +64,8 @@ class ShareLocksTest {
   void completesABatchOnlyIfAskedTo() {
     TestPartition partition = configs().over(Batches.of(0, "---"), Batches.of(3, "---"));
 
-    assertThat(partition.settle(partition.read(A, 1, true, 1 << 20))).containsExactly(new AcquiredRange(0, 2, 1));
+    assertThat(partition.settle(partition.read(A, 1, true, 1 << 20)))
+        .containsExactly(new AcquiredRange(0, 2, 1));
     assertThat(partition.fetch(A, 1)).containsExactly(3L);
   }
 
@@ -75,7 +77,8 @@ class ShareLocksTest {
     partition.acknowledge(A, ACCEPT, 2);
     partition.commit();
 
-    assertThat(partition.settle(partition.read(A, 1, true, 1 << 20))).containsExactly(new AcquiredRange(0, 1, 2));
+    assertThat(partition.settle(partition.read(A, 1, true, 1 << 20)))
+        .containsExactly(new AcquiredRange(0, 1, 2));
   }
 
   @Test
@@ -97,7 +100,11 @@ class ShareLocksTest {
     assertThat(partition.commit()).isEqualTo(state(1, available(1, 1, 1), finished(3, 3)));
     assertThat(core.isCommitted(second)).isTrue();
     assertThat(core.beginWrite()).isNull();
-    assertThat(partition.counts).containsOnly(entry(ShareOutcome.ACCEPTED, 1L), entry(ShareOutcome.RELEASED, 1L), entry(ShareOutcome.REJECTED, 1L));
+    assertThat(partition.counts)
+        .containsOnly(
+            entry(ShareOutcome.ACCEPTED, 1L),
+            entry(ShareOutcome.RELEASED, 1L),
+            entry(ShareOutcome.REJECTED, 1L));
   }
 
   @Test
@@ -157,7 +164,8 @@ class ShareLocksTest {
 
   @Test
   void aHugeAcknowledgementOfAnEmptyPartitionIsRefusedAtOnce() {
-    assertThat(configs().over().tryAcknowledge(A, new Acknowledgement(0, Long.MAX_VALUE, ACCEPT))).isInstanceOf(AcknowledgeResult.NotHeld.class);
+    assertThat(configs().over().tryAcknowledge(A, new Acknowledgement(0, Long.MAX_VALUE, ACCEPT)))
+        .isInstanceOf(AcknowledgeResult.NotHeld.class);
   }
 
   @Test
@@ -165,7 +173,8 @@ class ShareLocksTest {
     TestPartition partition = configs().over("-");
     partition.fetch(A);
 
-    assertThat(partition.tryAcknowledge(new LockOwner(9, "a"), new Acknowledgement(0, 0, ACCEPT))).isInstanceOf(AcknowledgeResult.NotHeld.class);
+    assertThat(partition.tryAcknowledge(new LockOwner(9, "a"), new Acknowledgement(0, 0, ACCEPT)))
+        .isInstanceOf(AcknowledgeResult.NotHeld.class);
   }
 
   @Test
@@ -173,7 +182,8 @@ class ShareLocksTest {
     TestPartition partition = configs().over("---");
     partition.fetch(A);
     partition.acknowledge(A, ACCEPT, 0);
-    assertThat(partition.tryAcknowledge(B, new Acknowledgement(0, 0, ACCEPT))).isInstanceOf(AcknowledgeResult.NotHeld.class);
+    assertThat(partition.tryAcknowledge(B, new Acknowledgement(0, 0, ACCEPT)))
+        .isInstanceOf(AcknowledgeResult.NotHeld.class);
     partition.commit();
 
     assertThat(partition.core.isCommitted(partition.acknowledge(B, RELEASE, 0))).isTrue();
@@ -194,7 +204,8 @@ class ShareLocksTest {
     partition.pass(1);
     assertThat(partition.core.nextDeadlineMillis()).isEqualTo(SharePartitionCore.NEVER);
     assertThat(partition.fetchRanges(B, 1)).containsExactly(new AcquiredRange(0, 0, 2));
-    assertThat(partition.tryAcknowledge(A, new Acknowledgement(0, 0, ACCEPT))).isInstanceOf(AcknowledgeResult.NotHeld.class);
+    assertThat(partition.tryAcknowledge(A, new Acknowledgement(0, 0, ACCEPT)))
+        .isInstanceOf(AcknowledgeResult.NotHeld.class);
     assertThat(partition.commit()).isEqualTo(state(0, available(0, 0, 1)));
     assertThat(partition.counts).containsOnly(entry(ShareOutcome.TIMED_OUT, 1L));
   }
@@ -218,7 +229,10 @@ class ShareLocksTest {
     TestPartition partition = configs().withoutRenewal().over("--");
     partition.fetch(A);
 
-    assertThat(partition.tryAcknowledge(A, new Acknowledgement(0, 0, ACCEPT), new Acknowledgement(1, 1, RENEW))).isInstanceOf(AcknowledgeResult.NotHeld.class);
+    assertThat(
+            partition.tryAcknowledge(
+                A, new Acknowledgement(0, 0, ACCEPT), new Acknowledgement(1, 1, RENEW)))
+        .isInstanceOf(AcknowledgeResult.NotHeld.class);
     assertThat(partition.status().acquired()).isEqualTo(2);
   }
 
@@ -234,7 +248,8 @@ class ShareLocksTest {
 
     partition.core.leave(B, 0);
     assertThat(partition.core.isIdle()).isFalse();
-    assertThat(partition.core.beginWrite()).isEqualTo(state(0, available(0, 0, 2), available(1, 1, 1)));
+    assertThat(partition.core.beginWrite())
+        .isEqualTo(state(0, available(0, 0, 2), available(1, 1, 1)));
     assertThat(partition.core.isIdle()).isFalse();
     partition.core.writeCommitted();
     assertThat(partition.core.isIdle()).isTrue();
@@ -252,7 +267,8 @@ class ShareLocksTest {
   void recordsBeyondTheByteLimitStayAvailable() {
     TestPartition partition = configs().over(Batches.of(0, "--"), Batches.of(2, "--"));
 
-    assertThat(partition.settle(partition.read(A, 9, false, 1))).containsExactly(new AcquiredRange(0, 1, 1));
+    assertThat(partition.settle(partition.read(A, 9, false, 1)))
+        .containsExactly(new AcquiredRange(0, 1, 1));
     assertThat(partition.fetchRanges(B, 9)).containsExactly(new AcquiredRange(2, 3, 1));
   }
 
@@ -261,7 +277,8 @@ class ShareLocksTest {
     TestPartition partition = configs().over("-");
     Delivery delivery = partition.read(A, 1, false, 1 << 20);
     partition.pass(LOCK_MILLIS - 1);
-    assertThat(partition.tryAcknowledge(A, new Acknowledgement(0, 0, ACCEPT))).isInstanceOf(AcknowledgeResult.NotHeld.class);
+    assertThat(partition.tryAcknowledge(A, new Acknowledgement(0, 0, ACCEPT)))
+        .isInstanceOf(AcknowledgeResult.NotHeld.class);
 
     assertThat(partition.settle(delivery)).hasSize(1);
     partition.pass(LOCK_MILLIS - 1);
@@ -299,7 +316,8 @@ class ShareLocksTest {
     partition.fetch(A, 3);
     partition.acknowledge(A, RELEASE, 0, 2);
 
-    assertThat(partition.settle(partition.read(A, 9, true, 1 << 20))).containsExactly(new AcquiredRange(0, 0, 2));
+    assertThat(partition.settle(partition.read(A, 9, true, 1 << 20)))
+        .containsExactly(new AcquiredRange(0, 0, 2));
     assertThat(partition.fetch(B)).containsExactly(1L);
     assertThat(partition.fetch(B)).containsExactly(2L);
     assertThat(partition.fetch(B)).containsExactly(3L, 4L);

@@ -1,26 +1,27 @@
 package io.floe.model.share;
 
-import io.floe.model.batch.BatchHeader;
-import java.nio.ByteBuffer;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
-import static io.floe.model.share.TestPartition.A;
-import static io.floe.model.share.TestPartition.B;
-import static io.floe.model.share.TestPartition.configs;
-import static io.floe.model.share.TestPartition.state;
-import static io.floe.model.share.TestPartition.finished;
-import static io.floe.model.share.TestPartition.available;
-import static io.floe.model.share.TestPartition.archiving;
 import static io.floe.model.share.Acknowledgement.Type.ACCEPT;
 import static io.floe.model.share.Acknowledgement.Type.RELEASE;
+import static io.floe.model.share.TestPartition.A;
+import static io.floe.model.share.TestPartition.B;
+import static io.floe.model.share.TestPartition.archiving;
+import static io.floe.model.share.TestPartition.available;
+import static io.floe.model.share.TestPartition.configs;
+import static io.floe.model.share.TestPartition.finished;
+import static io.floe.model.share.TestPartition.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
+
+import io.floe.model.batch.BatchHeader;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a [SharePartitionCore] tracks and stores: limits, gaps, retention and reloads.
 class ShareWindowTest {
@@ -60,7 +61,8 @@ class ShareWindowTest {
 
     partition.core.admit(overtaken, 0);
     assertThat(partition.fetch(A)).containsExactly(0L, 1L);
-    assertThatThrownBy(() -> configs().over().core.admit(partition.core.beginScan(3), 0)).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> configs().over().core.admit(partition.core.beginScan(3), 0))
+        .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
@@ -113,7 +115,8 @@ class ShareWindowTest {
     partition.fetch(A);
 
     partition.core.logStartsAt(GAP);
-    assertThat(partition.commit()).isEqualTo(state(0, finished(1, SharePartitionCore.SPAN_MAX - 1)));
+    assertThat(partition.commit())
+        .isEqualTo(state(0, finished(1, SharePartitionCore.SPAN_MAX - 1)));
   }
 
   @Test
@@ -159,7 +162,8 @@ class ShareWindowTest {
     partition.core.logStartsAt(7);
     assertThat(partition.counts).containsOnly(entry(ShareOutcome.REMOVED, 5L));
     partition.append(Batches.of(9, "--"));
-    assertThat(partition.fetchRanges(A, 9)).containsExactly(new AcquiredRange(9, 9, 3), new AcquiredRange(10, 10, 1));
+    assertThat(partition.fetchRanges(A, 9))
+        .containsExactly(new AcquiredRange(9, 9, 3), new AcquiredRange(10, 10, 1));
     assertThat(partition.counts).containsOnly(entry(ShareOutcome.REMOVED, 7L));
   }
 
@@ -174,7 +178,9 @@ class ShareWindowTest {
     partition.commit();
 
     partition.reload();
-    assertThat(partition.fetchRanges(B, 9)).containsExactly(new AcquiredRange(2, 2, 1), new AcquiredRange(3, 3, 2), new AcquiredRange(6, 6, 1));
+    assertThat(partition.fetchRanges(B, 9))
+        .containsExactly(
+            new AcquiredRange(2, 2, 1), new AcquiredRange(3, 3, 2), new AcquiredRange(6, 6, 1));
   }
 
   @Test
@@ -191,9 +197,14 @@ class ShareWindowTest {
   @Test
   void theMostFragmentedStateHasTwoRangesForEachUnfinishedRecord() {
     TestPartition partition = configs().backoff(9, 9).over("-".repeat(4_000));
-    for (List<Long> offsets = partition.fetch(A); !offsets.isEmpty(); offsets = partition.fetch(A)) {
-      partition.tryAcknowledge(A, offsets.stream()
-              .map(offset -> new Acknowledgement(offset, offset, offset % 2 == 0 ? RELEASE : ACCEPT))
+    for (List<Long> offsets = partition.fetch(A);
+        !offsets.isEmpty();
+        offsets = partition.fetch(A)) {
+      partition.tryAcknowledge(
+          A,
+          offsets.stream()
+              .map(
+                  offset -> new Acknowledgement(offset, offset, offset % 2 == 0 ? RELEASE : ACCEPT))
               .toArray(Acknowledgement[]::new));
       partition.commit();
     }
@@ -205,7 +216,8 @@ class ShareWindowTest {
   @ParameterizedTest
   @ValueSource(ints = {100, 1_025, 2_000, 10_000})
   void aFullWindowTakesAtMost67BytesARecord(int limit) throws ReflectiveOperationException {
-    TestPartition partition = configs().orderedByKey().unfinishedMax(limit).over("ab".repeat(limit));
+    TestPartition partition =
+        configs().orderedByKey().unfinishedMax(limit).over("ab".repeat(limit));
     assertThat(partition.fetch(A)).hasSize(2);
 
     assertThat(arrayBytes(partition.core, "window")).isEqualTo(35L * limit);
@@ -213,7 +225,8 @@ class ShareWindowTest {
   }
 
   /// The elements of all arrays in one part of the core, with compressed references.
-  private static long arrayBytes(SharePartitionCore core, String name) throws ReflectiveOperationException {
+  private static long arrayBytes(SharePartitionCore core, String name)
+      throws ReflectiveOperationException {
     Field holder = SharePartitionCore.class.getDeclaredField(name);
     holder.setAccessible(true);
     Map<Class<?>, Long> sizes = Map.of(long[].class, 8L, short[].class, 2L, byte[].class, 1L);
@@ -221,7 +234,8 @@ class ShareWindowTest {
     for (Field field : holder.getType().getDeclaredFields()) {
       if (field.getType().isArray()) {
         field.setAccessible(true);
-        bytes += sizes.getOrDefault(field.getType(), 4L) * Array.getLength(field.get(holder.get(core)));
+        bytes +=
+            sizes.getOrDefault(field.getType(), 4L) * Array.getLength(field.get(holder.get(core)));
       }
     }
     return bytes;

@@ -9,7 +9,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/// A core with a log in memory, which a test drives step by step. Members [#A] and [#B] have joined.
+/// A core with a log in memory, which a test drives step by step. Members [#A] and [#B] have
+/// joined.
 final class TestPartition {
   static final LockOwner A = new LockOwner(1, "a");
   static final LockOwner B = new LockOwner(2, "b");
@@ -57,7 +58,15 @@ final class TestPartition {
     }
 
     SharePolicy policy() {
-      return new SharePolicy(isOrderedByKey, unfinishedMax, deliveriesMax, LOCK_MILLIS, backoffMillis, backoffMaxMillis, mayRenew, hasDeadLetters);
+      return new SharePolicy(
+          isOrderedByKey,
+          unfinishedMax,
+          deliveriesMax,
+          LOCK_MILLIS,
+          backoffMillis,
+          backoffMaxMillis,
+          mayRenew,
+          hasDeadLetters);
     }
 
     TestPartition over(ByteBuffer... batches) {
@@ -98,7 +107,12 @@ final class TestPartition {
   }
 
   void load(SharePolicy policy) {
-    core = new SharePartitionCore(stored, policy, ShareRules.SAFE, (outcome, count) -> counts.merge(outcome, count, Long::sum));
+    core =
+        new SharePartitionCore(
+            stored,
+            policy,
+            ShareRules.SAFE,
+            (outcome, count) -> counts.merge(outcome, count, Long::sum));
     core.join(A);
     core.join(B);
     commit();
@@ -116,7 +130,10 @@ final class TestPartition {
   }
 
   private ByteBuffer read(long offset) {
-    return Batches.join(log.stream().filter(batch -> BatchHeader.nextOffset(batch, 0) > offset).toArray(ByteBuffer[]::new));
+    return Batches.join(
+        log.stream()
+            .filter(batch -> BatchHeader.nextOffset(batch, 0) > offset)
+            .toArray(ByteBuffer[]::new));
   }
 
   /// Commits the pending changes, if there are any.
@@ -141,7 +158,8 @@ final class TestPartition {
   }
 
   List<AcquiredRange> settle(Delivery delivery) {
-    List<AcquiredRange> ranges = delivery == null ? List.of() : core.settle(delivery, true, nowMillis);
+    List<AcquiredRange> ranges =
+        delivery == null ? List.of() : core.settle(delivery, true, nowMillis);
     if (!ranges.isEmpty()) {
       assertThat(Batches.offsetsIn(delivery.batches())).isEqualTo(Batches.offsetsIn(ranges));
     }
