@@ -100,11 +100,20 @@ public final class ShareFetch {
     try {
       step.run();
     } catch (RuntimeException e) {
+      // A wait that stayed registered would lock records that no response carries.
+      Round current = round;
+      if (current != null) {
+        current.close();
+      }
       result.completeExceptionally(e);
     }
   }
 
   private void beginRound() {
+    if (isExpired) {
+      complete();
+      return;
+    }
     Round next = new Round();
     round = next;
     next.begin();
@@ -126,12 +135,21 @@ public final class ShareFetch {
       int recordsMax = request.recordsMax() / count + (i < request.recordsMax() % count ? 1 : 0);
       int bytesMax = Math.max(1, request.bytesMax() / count);
       reads[i] =
-          session
-              .acquire(partition, recordsMax, request.completesBatch(), bytesMax)
+          acquire(partition, recordsMax, bytesMax)
               .handle((acquired, failure) -> note(partition, acquired, failure))
               .toCompletableFuture();
     }
     var unused = CompletableFuture.allOf(reads).thenRun(() -> guarded(this::afterAcquiring));
+  }
+
+  /// Fails only this partition if the session throws, because others may have locked records.
+  private CompletionStage<AcquiredRecords> acquire(
+      PartitionId partition, int recordsMax, int bytesMax) {
+    try {
+      return session.acquire(partition, recordsMax, request.completesBatch(), bytesMax);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedStage(e);
+    }
   }
 
   private boolean note(
@@ -210,12 +228,20 @@ public final class ShareFetch {
           return;
         }
         isOver = true;
+      }
+      close();
+      guarded(ready.isEmpty() ? ShareFetch.this::complete : () -> acquire(ready));
+    }
+
+    void close() {
+      synchronized (this) {
+        isOver = true;
         if (timeout != null) {
           timeout.cancel(false);
         }
       }
       waits.forEach(PartitionLog.Wait::close);
-      guarded(ready.isEmpty() ? ShareFetch.this::complete : () -> acquire(ready));
+      waits.clear();
     }
   }
 }

@@ -44,6 +44,8 @@ import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.metrics.Metric;
 import io.floe.api.security.AccessDeniedException;
+import io.floe.api.share.ShareGroups;
+import io.floe.api.share.ShareSession;
 import io.floe.api.transaction.TransactionalWrite;
 import io.floe.api.transaction.Transactions;
 import io.floe.model.SegmentId;
@@ -108,11 +110,16 @@ class GuardRulesTest {
           PartitionLog.class,
           Groups.class,
           GroupAdmin.class,
+          ShareGroups.class,
+          ShareSession.class,
           Transactions.class);
 
   /// These leave out what the caller may not see; [GuardFiltersTest] has their tests.
   private static final Set<String> FILTERED =
       Set.of("Admin.replicas", "GroupAdmin.list", "Transactions.list");
+
+  /// These deny without an error or an audit event; [GuardedShareGroupsTest] has their tests.
+  private static final Set<String> SILENT = Set.of("ShareSession.await", "ShareSession.holdsUp");
 
   /// No ACL grants these.
   private static final Set<String> NODE_ONLY =
@@ -131,13 +138,14 @@ class GuardRulesTest {
                   + " readableBytes awaitBeyond endOf keptEnd countInvalid countDelivered"
                   + " lastStableOffset exactLastStableOffset awaitStableBeyond",
           "Transactions", "local config verifier provideOffsets",
-          "Groups", "admin",
+          "Groups", "admin shareGroups",
+          "ShareSession", "lockMillis close",
           "GroupAdmin", "coordinators coordinator");
 
   @TempDir Path dataDir;
 
-  /// What one caller has of a node. It got the partition while it had every right.
-  private record Api(Caller me, SecuredNode node, PartitionLog partition) {
+  /// What one caller has of a node. It got the partition and the session while it had every right.
+  private record Api(Caller me, SecuredNode node, PartitionLog partition, ShareSession session) {
     Admin admin() {
       return node.admin();
     }
@@ -410,6 +418,23 @@ class GuardRulesTest {
                               a.me, GroupHeartbeat.join("billing", "m", List.of("orders"), 1)))
               .needs(READ, GROUP)
               .needs(DESCRIBE, TOPIC),
+          new Rule(
+                  "ShareGroups.heartbeat",
+                  a ->
+                      a.node
+                          .groups()
+                          .shareGroups()
+                          .heartbeat(
+                              a.me, GroupHeartbeat.join("billing", "m", List.of("orders"), 1)))
+              .needs(READ, GROUP)
+              .needs(DESCRIBE, TOPIC),
+          new Rule("ShareGroups.open", GuardRulesTest::openSession).needs(READ, GROUP),
+          new Rule("ShareSession.acquire", a -> a.session.acquire(PARTITION, 1, false, 1))
+              .needs(READ, GROUP)
+              .needs(READ, TOPIC),
+          new Rule("ShareSession.acknowledge", a -> a.session.acknowledge(PARTITION, List.of()))
+              .needs(READ, GROUP)
+              .needs(READ, TOPIC),
           new Rule("GroupAdmin.describe", a -> a.groups().describe(a.me, "billing"))
               .needs(DESCRIBE, GROUP),
           new Rule(
@@ -461,6 +486,14 @@ class GuardRulesTest {
     return result.get();
   }
 
+  private static Object openSession(Api api) {
+    try {
+      return api.node.groups().shareGroups().open(api.me, "billing", "m");
+    } catch (AccessDeniedException e) {
+      return e;
+    }
+  }
+
   private static Object appendTransactional(Api api) {
     TransactionalWrite write = new TransactionalWrite("transfer", true);
     return appended(
@@ -492,7 +525,12 @@ class GuardRulesTest {
   /// Calls the rule's method, and checks that a denial is clean.
   private static boolean isAllowed(RecordingNode node, Rule rule, Caller caller, List<Acl> acls) {
     node.setAcls(EVERYTHING);
-    Api api = new Api(caller, node.secured, node.secured.log().partition(caller, PARTITION));
+    Api api =
+        new Api(
+            caller,
+            node.secured,
+            node.secured.log().partition(caller, PARTITION),
+            node.secured.groups().shareGroups().open(caller, "billing", "m"));
     node.setAcls(acls);
     Object result = rule.call.apply(api);
     if (result instanceof CompletionStage<?> stage) {
@@ -535,6 +573,7 @@ class GuardRulesTest {
   void everyMethodHasARule() {
     Set<String> ruled = new HashSet<>(FILTERED);
     RULES.forEach(rule -> ruled.add(rule.method));
+    ruled.addAll(SILENT);
     ruled.addAll(NODE_ONLY);
     OPEN.forEach(
         (type, names) ->
@@ -578,6 +617,7 @@ class GuardRulesTest {
                     GuardedPartition.class,
                     GuardedGroups.class,
                     GuardedGroupAdmin.class,
+                    GuardedShareGroups.class,
                     GuardedTransactions.class)
                 .flatMap(guard -> Stream.of(guard.getMethods()))
                 .filter(Method::isDefault))
