@@ -94,6 +94,26 @@ public enum Metric {
   OFFSET_COMMITS_TOTAL(
       Type.COUNTER, "Partition offsets that were committed through this coordinator."),
 
+  // Share groups
+  SHARE_SESSIONS(Type.GAUGE, "Open share sessions."),
+  SHARE_RECORDS_TOTAL(
+      Type.COUNTER,
+      "Outcomes of a share group's records in the partitions that this node leads.",
+      "group",
+      "topic",
+      "outcome"),
+  SHARE_UNFINISHED_RECORDS(
+      Type.GAUGE,
+      "Unfinished records of a share group that this node tracks.",
+      "group",
+      "topic",
+      "state"),
+  SHARE_STALLED_PARTITIONS(
+      Type.GAUGE,
+      "Partitions in which waiting records have reached share.partition.max.record.locks.",
+      "group",
+      "topic"),
+
   // Store
   STORE_SYNC_DURATION_SECONDS(Type.HISTOGRAM, "Duration of the sync of a group commit."),
   STORE_WRITTEN_BYTES_TOTAL(Type.COUNTER, "Bytes that the store wrote to disk."),

@@ -41,12 +41,10 @@ public enum PeerService {
 
   /// The writer of a restore point asks leaders for their ends, for rolls and for group offsets.
   TIERING(23, false),
-  /// Requests to the coordinators of share groups' state.
-  SHARE_STATE(24, false),
   /// A share partition's leader appends dead letters on the leader of their partition.
-  DEAD_LETTERS(25, false),
+  DEAD_LETTERS(24, false),
   /// A group coordinator asks leaders about the unfinished records of a share group.
-  SHARE_STATUS(26, false);
+  SHARE_STATUS(25, false);
 
   private final int code;
   private final boolean isUrgent;

@@ -75,7 +75,7 @@ public final class ScannedRecords {
 
   /// The size of an intact batch. A damaged header could hide records, and Kafka's client rejects
   /// the records of a batch whose CRC is wrong, so no such batch may pass.
-  static int checkedSize(ByteBuffer batches, int at) {
+  public static int checkedSize(ByteBuffer batches, int at) {
     int available = batches.limit() - at;
     int sizeBytes = available < BatchHeader.SIZE_BYTES ? 0 : BatchHeader.sizeBytes(batches, at);
     if (sizeBytes < BatchHeader.SIZE_BYTES || sizeBytes > available) {

@@ -114,6 +114,14 @@ public final class SharePartitionCore {
     }
   }
 
+  /// Makes a session wait for another write, because its group may have been reset while it was
+  /// silent.
+  public void verifyAgain(LockOwner member) {
+    if (members.replace(member, lastWrite + 1) != null) {
+      isChanged = true;
+    }
+  }
+
   /// Ends a session, and releases its records.
   public void leave(LockOwner member, long nowMillis) {
     members.remove(member);

@@ -1,41 +1,29 @@
 package io.floe.gateway.group;
 
 import io.floe.actors.log.LogService;
-import io.floe.api.Caller;
-import io.floe.api.admin.Admin;
-import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.TopicSpec;
 import io.floe.api.log.Log;
-import io.floe.api.log.PartitionLog;
 import io.floe.api.security.Access;
 import io.floe.api.transaction.Verifier;
 import io.floe.gateway.lag.LogRangeServer;
+import io.floe.gateway.share.SharePartitions;
 import io.floe.gateway.walrus.GroupCursorStore;
 import io.floe.gateway.walrus.WriterSide;
 import io.floe.model.PartitionId;
-import io.floe.model.ScheduledTasks;
-import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
-import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.transaction.Marker;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -45,8 +33,11 @@ import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.OffsetCommitResponse;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.RequestContext;
@@ -55,16 +46,13 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.group.GroupCoordinatorService;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.server.common.TransactionVersion;
-import org.apache.kafka.server.share.persister.NoOpStatePersister;
-import org.apache.kafka.server.util.PartitionMetadataClient;
 import org.apache.kafka.server.util.timer.SystemTimer;
 import org.apache.kafka.server.util.timer.SystemTimerReaper;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The group coordinator of a node: Kafka's own state machine on the partitions of the internal
 /// topic `__consumer_offsets` that this node writes.
@@ -78,30 +66,15 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread-safety: any thread; nothing but [#close()] blocks.
 public final class ConsumerGroups implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ConsumerGroups.class);
   private static final int LOADERS = 2;
-  private static final long RETRY_MILLIS = 500;
 
-  /// Nothing may go by age or size: checkpoints say what is not needed any more. Only whole
-  /// segments free bytes, so they are small: a few checkpoints long.
-  private static final Map<String, String> TOPIC_CONFIGS =
-      Map.of(
-          "cleanup.policy",
-          "compact",
-          "retention.ms",
-          "-1",
-          "retention.bytes",
-          "-1",
-          "segment.bytes",
-          Integer.toString(16 << 20));
-
+  private final LogService node;
   private final Log log;
-  private final Admin admin;
   private final GroupSettings settings;
   private final GroupCoordinatorService service;
   private final OffsetsLog offsets;
   private final ThreadPoolExecutor loaders;
-  private final ScheduledThreadPoolExecutor thread;
+  private final CoordinatorThread thread = new CoordinatorThread();
   private final Metrics metrics = new Metrics();
   private final AtomicBoolean isDue = new AtomicBoolean();
   private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -115,24 +88,20 @@ public final class ConsumerGroups implements AutoCloseable {
   private final GroupLimits limits;
   private final LogRangeServer logRanges;
 
-  /// The creation of the topic that is under way.
-  private @Nullable CompletableFuture<@Nullable TopicRecord> creation;
+  private final InternalTopic offsetsTopic;
+  private final InternalTopic stateTopic;
+  private final ShareStates shareStates;
+  private final SharePartitions sharePartitions;
+  private volatile @Nullable ShareStateCoordinator shareCoordinator;
 
   // The following belong to `thread`.
-
   private final MetadataImages images = new MetadataImages();
-
-  /// Tenures that ended and may still have appends on their way to the log.
-  private final Map<Integer, CoordinatorLeadership> unsettled = new HashMap<>();
-
-  private boolean isRetryDue;
-
+  private final Elections elections;
   private volatile boolean isStarted;
-  private @Nullable TopicId topicId;
 
   private ConsumerGroups(LogService node, GroupSettings settings, LongSupplier clockMillis) {
     this.log = node.log();
-    this.admin = node.admin();
+    this.node = node;
     this.settings = settings;
     loaders =
         new ThreadPoolExecutor(
@@ -141,20 +110,38 @@ public final class ConsumerGroups implements AutoCloseable {
             30,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            daemons("floe-groups-load-"));
+            CoordinatorThread.daemons("floe-groups-load-"));
     loaders.allowCoreThreadTimeOut(true);
-    thread = new ScheduledThreadPoolExecutor(1, daemons("floe-groups-"));
+    offsetsTopic =
+        new InternalTopic(
+            log,
+            node.admin(),
+            TopicNames.GROUP_OFFSETS,
+            () ->
+                TopicSpec.of(
+                    TopicNames.GROUP_OFFSETS,
+                    settings.partitions(),
+                    settings.replicationFactor(),
+                    InternalTopic.CONFIGS));
+    stateTopic =
+        new InternalTopic(
+            log,
+            node.admin(),
+            TopicNames.SHARE_GROUP_STATE,
+            () -> ShareSettings.stateTopic(settings));
+    shareStates = new ShareStates(log, node.peers(), this);
     offsets =
         new OffsetsLog(
             log,
             node.admin(),
+            new GroupCoordinatorRecordSerde(),
             loaders,
             settings.checkpointBytes(),
             settings.skipsDamage(),
             new TransactionAccess(node),
             this::onTrouble);
     GroupCoordinatorConfig coordinator = settings.coordinator();
-    configs = new GroupConfigs(coordinator, settings.kafka());
+    configs = new GroupConfigs(log, coordinator, settings.kafka());
     limits = new GroupLimits(log.refusals(), coordinator);
     service =
         service(
@@ -162,6 +149,18 @@ public final class ConsumerGroups implements AutoCloseable {
             coordinator,
             new CoordinatorTime(clockMillis),
             node.security().access());
+    elections =
+        new Elections(
+            log,
+            TopicNames.GROUP_OFFSETS,
+            thread,
+            new Elections.Coordinator(
+                offsets,
+                service::onElection,
+                partition -> service.onResignation(partition, OptionalInt.empty())));
+    sharePartitions =
+        new SharePartitions(
+            node, ShareSettings.queues(settings, coordinator), shareStates, configs::queue);
     groups = new NodeGroups(log, node.peers(), this);
     transactional = new TransactionalOffsets(log, this, offsets);
     cursors = WriterSide.start(log, node.peers(), new GroupCursorStore(log, groups));
@@ -185,10 +184,10 @@ public final class ConsumerGroups implements AutoCloseable {
         .withGroupCoordinatorMetrics(
             new GroupCoordinatorMetrics(new com.yammer.metrics.core.MetricsRegistry(), metrics))
         .withGroupConfigManager(configs.manager())
-        .withPersister(new NoOpStatePersister())
+        .withPersister(new SharePersister(shareStates, stateTopic))
         .withAuthorizerPlugin(
             access.isOn() ? Optional.of(RegexAuthorizer.plugin(access, metrics)) : Optional.empty())
-        .withPartitionMetadataClient(new NoShareGroups())
+        .withPartitionMetadataClient(new EndOffsets(log, node.peers()))
         .build();
   }
 
@@ -216,18 +215,6 @@ public final class ConsumerGroups implements AutoCloseable {
     }
   }
 
-  /// Only share groups ask, and there are none.
-  private static final class NoShareGroups implements PartitionMetadataClient {
-    @Override
-    public Map<TopicPartition, CompletableFuture<OffsetResponse>> listLatestOffsets(
-        java.util.Set<TopicPartition> partitions) {
-      return Map.of();
-    }
-
-    @Override
-    public void close() {}
-  }
-
   /// Starts the coordinator of a node that serves, and makes it the node's [LogService#groups()].
   public static ConsumerGroups start(LogService node, GroupSettings settings) {
     return start(node, settings, System::currentTimeMillis);
@@ -247,15 +234,6 @@ public final class ConsumerGroups implements AutoCloseable {
     return groups;
   }
 
-  private static ThreadFactory daemons(String prefix) {
-    AtomicInteger next = new AtomicInteger();
-    return task -> {
-      Thread made = new Thread(task, prefix + next.getAndIncrement());
-      made.setDaemon(true);
-      return made;
-    };
-  }
-
   // ---- what requests need
 
   /// Kafka's coordinator. It answers *coordinator not available* until the internal topic exists,
@@ -270,6 +248,16 @@ public final class ConsumerGroups implements AutoCloseable {
 
   public GroupLimits limits() {
     return limits;
+  }
+
+  /// The share partitions that this node leads.
+  public SharePartitions sharePartitions() {
+    return sharePartitions;
+  }
+
+  /// Null until the topic of the share groups' state exists.
+  @Nullable ShareStateCoordinator shareCoordinator() {
+    return shareCoordinator;
   }
 
   /// The configs of single groups.
@@ -316,44 +304,7 @@ public final class ConsumerGroups implements AutoCloseable {
   /// Creates the internal topic if it does not exist. Completes when it is there, or cannot be made
   /// now; never fails.
   public CompletableFuture<Void> ensureTopic() {
-    if (hasTopic()) {
-      return CompletableFuture.completedFuture(null);
-    }
-    CompletableFuture<@Nullable TopicRecord> mine;
-    synchronized (this) {
-      if (creation != null) {
-        return creation.thenAccept(made -> {});
-      }
-      mine = new CompletableFuture<>();
-      creation = mine;
-    }
-    // Composed, so that an exception from the call itself also ends this creation.
-    var _ =
-        CompletableFuture.completedFuture(
-                TopicSpec.of(
-                    TopicNames.GROUP_OFFSETS,
-                    settings.partitions(),
-                    settings.replicationFactor(),
-                    TOPIC_CONFIGS))
-            .thenCompose(topic -> admin.createTopic(Caller.NODE, topic, false))
-            .whenComplete(
-                (result, failure) -> {
-                  if (failure != null || result instanceof AdminResult.Refused) {
-                    // Another node may have been quicker: look before complaining.
-                    TopicRecord others = log.metadata().topic(TopicNames.GROUP_OFFSETS);
-                    if (others == null) {
-                      LOG.atWarn()
-                          .addKeyValue("topic", TopicNames.GROUP_OFFSETS)
-                          .addKeyValue("cause", failure == null ? result : failure)
-                          .log("the offsets topic was not created");
-                    }
-                  }
-                  synchronized (this) {
-                    creation = null;
-                  }
-                  mine.complete(log.metadata().topic(TopicNames.GROUP_OFFSETS));
-                });
-    return mine.thenAccept(made -> {});
+    return offsetsTopic.ensure();
   }
 
   /// A heartbeat of KIP-848. Members of a group that rebalances are told to come back early.
@@ -364,6 +315,26 @@ public final class ConsumerGroups implements AutoCloseable {
         .thenApply(
             answer -> {
               limits.consumerHeartbeat(request.groupId(), answer.errorCode());
+              return answer.setHeartbeatIntervalMs(
+                  pace.intervalMillis(request, answer, System.nanoTime()));
+            });
+  }
+
+  /// A heartbeat of a share group's member.
+  public CompletableFuture<ShareGroupHeartbeatResponseData> shareHeartbeat(
+      RequestContext context, ShareGroupHeartbeatRequestData request) {
+    ApiError refusal = ShareGroupRules.refusal(log.metadata(), request.subscribedTopicNames());
+    if (refusal != null) {
+      return CompletableFuture.completedFuture(
+          new ShareGroupHeartbeatResponseData()
+              .setErrorCode(refusal.error().code())
+              .setErrorMessage(refusal.message()));
+    }
+    return service
+        .shareGroupHeartbeat(context, request)
+        .thenApply(
+            answer -> {
+              limits.shareHeartbeat(request.groupId(), answer.errorCode());
               return answer.setHeartbeatIntervalMs(
                   pace.intervalMillis(request, answer, System.nanoTime()));
             });
@@ -471,41 +442,7 @@ public final class ConsumerGroups implements AutoCloseable {
 
   private void followSoon() {
     if (!isDue.getAndSet(true)) {
-      run(this::follow, 0);
-    }
-  }
-
-  private void run(Runnable task, long delayMillis) {
-    try {
-      var _ =
-          thread.schedule(
-              ScheduledTasks.reportingFailures(
-                  () -> {
-                    try {
-                      task.run();
-                    } catch (RuntimeException e) {
-                      LOG.atError()
-                          .setCause(e)
-                          .log("the group coordinator could not apply a metadata change");
-                    }
-                  }),
-              delayMillis,
-              TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException e) {
-      // Closed.
-    }
-  }
-
-  /// Once, however many partitions ask for it.
-  private void followLater() {
-    if (!isRetryDue) {
-      isRetryDue = true;
-      run(
-          () -> {
-            isRetryDue = false;
-            follow();
-          },
-          RETRY_MILLIS);
+      thread.run(this::follow, 0);
     }
   }
 
@@ -513,13 +450,13 @@ public final class ConsumerGroups implements AutoCloseable {
     isDue.set(false);
     MetadataState state = log.metadata();
     configs.follow(state);
+    followShareState(state);
     TopicRecord topic = state.topic(TopicNames.GROUP_OFFSETS);
     if (topic == null) {
       return;
     }
     if (!isStarted) {
       int count = topic.partitions().size();
-      topicId = topic.id();
       service.startup(() -> count);
       isStarted = true;
     }
@@ -528,71 +465,27 @@ public final class ConsumerGroups implements AutoCloseable {
       service.onMetadataUpdate(change.delta(), change.image());
       cursorCommits.follow(log::metadata);
     }
-    if (!topic.id().equals(topicId)) {
-      LOG.atError()
-          .addKeyValue("topic", topic.name())
-          .log("the offsets topic was replaced; restart the node");
+    elections.follow(topic);
+  }
+
+  private void followShareState(MetadataState state) {
+    TopicRecord topic = stateTopic.in(state);
+    if (topic == null) {
       return;
     }
-    for (PartitionRecord partition : topic.partitions()) {
-      follow(topic, partition);
-    }
-  }
-
-  private void follow(TopicRecord topic, PartitionRecord partition) {
-    int index = partition.index();
-    PartitionLog served = log.partition(Caller.NODE, new PartitionId(topic.id(), index));
-    int epoch = partition.last().epoch();
-    boolean isWriter =
-        served != null
-            && partition.last().state() instanceof SegmentState.Open
-            && partition.last().writer().node().equals(log.nodeId());
-    OffsetsLog.Elected now = offsets.elected(index);
-    if (now != null && !(isWriter && now.epoch() == epoch && now.log().equals(served))) {
-      resign(index, "another node leads the partition");
-      now = null;
-    }
-    if (now == null && isWriter && served != null) {
-      CoordinatorLeadership before = unsettled.get(index);
-      if (before != null && !before.isSettled()) {
-        // What it still has in the log's hands could come behind what is loaded now.
-        followLater();
-        return;
+    synchronized (this) {
+      if (shareCoordinator == null && !isClosed.get()) {
+        shareCoordinator = new ShareStateCoordinator(node, settings, topic, loaders, thread);
       }
-      unsettled.remove(index);
-      offsets.elect(index, new OffsetsLog.Elected(served, epoch));
-      service.onElection(index, epoch);
+    }
+    ShareStateCoordinator coordinator = shareCoordinator;
+    if (coordinator != null) {
+      coordinator.follow(state, topic);
     }
   }
 
-  private void resign(int index, String why) {
-    CoordinatorLeadership ended = offsets.resign(index);
-    if (ended != null) {
-      unsettled.put(index, ended);
-    }
-    LOG.atInfo()
-        .addKeyValue("partition", index)
-        .addKeyValue("cause", why)
-        .log("no longer the group coordinator");
-    service.onResignation(index, OptionalInt.empty());
-  }
-
-  /// On any thread: a load failed or a tenure ended by itself. Both are mended by another load.
   private void onTrouble(OffsetsLog.Elected as, String why) {
-    int index = as.log().id().index();
-    LOG.atWarn()
-        .addKeyValue("partition", index)
-        .addKeyValue("cause", why)
-        .log("reloading the groups of an offsets partition");
-    run(
-        () -> {
-          // Elected again since, the trouble is over.
-          if (as.equals(offsets.elected(index))) {
-            resign(index, why);
-          }
-        },
-        0);
-    run(this::followLater, 0);
+    elections.onTrouble(as, why);
   }
 
   /// Stops: hands nothing over, answers what is open as *not coordinator*. Idempotent.
@@ -603,7 +496,13 @@ public final class ConsumerGroups implements AutoCloseable {
     }
     cursors.close();
     logRanges.close();
-    thread.shutdownNow();
+    sharePartitions.close();
+    thread.close();
+    synchronized (this) {
+      if (shareCoordinator != null) {
+        shareCoordinator.close();
+      }
+    }
     if (!isStarted) {
       // Kafka's threads end only with a service that was started.
       service.startup(() -> 1);

@@ -1,5 +1,8 @@
 package io.floe.gateway.group;
 
+import io.floe.api.log.MetadataView;
+import io.floe.gateway.share.QueueConfig;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,12 +28,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: any thread, but [#follow], which belongs to one.
 public final class GroupConfigs {
-  /// There are no share groups here.
-  private static final String SHARE = "share.";
-
+  private final MetadataView log;
   private final GroupCoordinatorConfig coordinator;
   private final Map<String, Object> nodeSettings;
-  private final ShareGroupConfig share = ShareGroupConfig.fromProps(Map.of());
+  private final ShareGroupConfig share;
+  private final QueueConfigs queues;
   private final TreeMap<String, ConfigDef.ConfigKey> all = new TreeMap<>();
   private final GroupConfigManager manager;
 
@@ -38,7 +40,11 @@ public final class GroupConfigs {
   private final Map<String, SortedMap<String, String>> told = new HashMap<>();
 
   /// @param nodeSettings the coordinator's settings that the node was started with
-  GroupConfigs(GroupCoordinatorConfig coordinator, Map<String, Object> nodeSettings) {
+  GroupConfigs(
+      MetadataView log, GroupCoordinatorConfig coordinator, Map<String, Object> nodeSettings) {
+    this.log = log;
+    share = ShareSettings.groups(nodeSettings);
+    queues = new QueueConfigs(coordinator, share);
     this.coordinator = coordinator;
     this.nodeSettings = nodeSettings;
     manager = new GroupConfigManager(coordinator, share);
@@ -46,10 +52,16 @@ public final class GroupConfigs {
         .configKeys()
         .forEach(
             (name, key) -> {
-              if (!name.startsWith(SHARE)) {
+              if (!key.internalConfig) {
                 all.put(name, key);
               }
             });
+    all.putAll(QueueConfigs.CONFIG_DEF.configKeys());
+  }
+
+  /// The present configs of a share group.
+  QueueConfig queue(String groupId) {
+    return queues.of(groupId, log.metadata().groupConfigs(groupId));
   }
 
   GroupConfigManager manager() {
@@ -106,9 +118,7 @@ public final class GroupConfigs {
       values.add(new Value(key.name, own, ConfigSource.GROUP_CONFIG));
     }
     ConfigDef.ConfigKey inherited =
-        GroupConfig.brokerSynonym(key.name)
-            .map(GroupCoordinatorConfig.CONFIG_DEF.configKeys()::get)
-            .orElse(key);
+        GroupConfig.brokerSynonym(key.name).map(GroupConfigs::nodeSetting).orElse(key);
     Object configured = nodeSettings.get(inherited.name);
     if (configured != null) {
       values.add(
@@ -122,17 +132,30 @@ public final class GroupConfigs {
     return values;
   }
 
+  private static ConfigDef.@Nullable ConfigKey nodeSetting(String name) {
+    return GroupCoordinatorConfig.CONFIG_DEF
+        .configKeys()
+        .getOrDefault(name, ShareGroupConfig.CONFIG_DEF.configKeys().get(name));
+  }
+
   /// Why a group cannot have these configs, or null.
   public @Nullable String problem(Map<String, String> configs) {
     for (String name : configs.keySet()) {
       if (!all.containsKey(name)) {
-        return name.startsWith(SHARE)
-            ? "there are no share groups here, so " + name + " means nothing"
-            : name + " is not a group config; valid configs are " + String.join(", ", all.keySet());
+        return name
+            + " is not a group config; valid configs are "
+            + String.join(", ", all.keySet());
+      }
+      String tooEarly = log.metadata().featureLevel().problem(FeatureLevel.SHARE_GROUPS, name);
+      if (tooEarly != null && QueueConfigs.isOfShareGroups(name)) {
+        return tooEarly;
       }
     }
     try {
-      GroupConfig.validate(configs, coordinator, share);
+      Map<String, String> ofKafka = new TreeMap<>(configs);
+      ofKafka.keySet().removeAll(QueueConfigs.CONFIG_DEF.names());
+      GroupConfig.validate(ofKafka, coordinator, share);
+      queues.validate(configs);
       return null;
     } catch (ConfigException | InvalidConfigurationException invalid) {
       return invalid.getMessage();

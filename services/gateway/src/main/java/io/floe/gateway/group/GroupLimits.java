@@ -42,6 +42,10 @@ public final class GroupLimits {
     full(Limit.CONSUMER_GROUP_SIZE, config.consumerGroupMaxSize(), group, error);
   }
 
+  void shareHeartbeat(String group, short error) {
+    full(Limit.SHARE_GROUP_SIZE, config.shareGroupMaxSize(), group, error);
+  }
+
   public void streamsHeartbeat(String group, short error) {
     full(Limit.STREAMS_GROUP_SIZE, config.streamsGroupMaxSize(), group, error);
   }

@@ -156,7 +156,7 @@ final class GroupRpc {
 
   private CompletableFuture<ByteBuffer> answerOf(ByteBuffer request) {
     byte id = request.get();
-    for (Kind<?> kind : ALL) {
+    for (Kind<?> kind : id < ShareRpc.FIRST_ID ? ALL : ShareRpc.ALL) {
       if (kind.id() == id) {
         return kind.answer(groups, request.slice());
       }

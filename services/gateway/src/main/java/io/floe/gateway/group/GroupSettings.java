@@ -86,7 +86,11 @@ public record GroupSettings(
     for (Map.Entry<String, ConfigValue> entry : groups.getConfig(KAFKA).entrySet()) {
       // A name with dots may be written as a path or in quotes.
       String name = String.join(".", ConfigUtil.splitPath(entry.getKey()));
-      if (GroupCoordinatorConfig.CONFIG_DEF.names().contains(name)) {
+      String unsupported = ShareSettings.whyUnsupported(name);
+      if (unsupported != null) {
+        mistakes.add("kafka." + name + " is not supported: " + unsupported);
+      } else if (GroupCoordinatorConfig.CONFIG_DEF.names().contains(name)
+          || ShareSettings.isKnown(name)) {
         found.put(name, String.valueOf(entry.getValue().unwrapped()));
       } else {
         mistakes.add("kafka." + name + " is not a setting of the group coordinator");
@@ -94,6 +98,8 @@ public record GroupSettings(
     }
     try {
       coordinator(found);
+      ShareSettings.groups(found);
+      ShareSettings.coordinator(found);
     } catch (RuntimeException e) {
       mistakes.add("kafka: " + e.getMessage());
     }

@@ -10,6 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /// When members of consumer groups (KIP-848) are to send their next heartbeat: sooner while their
@@ -46,22 +48,41 @@ final class HeartbeatPace {
   }
 
   /// Notes a heartbeat and tells the interval for its answer, never more than the coordinator's.
-  synchronized int intervalMillis(
+  int intervalMillis(
       ConsumerGroupHeartbeatRequestData request,
       ConsumerGroupHeartbeatResponseData answer,
       long nowNanos) {
-    int usualMillis = answer.heartbeatIntervalMs();
-    if (earlyNanos == 0 || answer.errorCode() != Errors.NONE.code()) {
+    return answer.errorCode() == Errors.NONE.code()
+        ? intervalMillis(
+            request.groupId(), isChange(request, answer), answer.heartbeatIntervalMs(), nowNanos)
+        : answer.heartbeatIntervalMs();
+  }
+
+  /// The same for a share group. A member that joins first gets no partitions, because their state
+  /// is still being initialized.
+  int intervalMillis(
+      ShareGroupHeartbeatRequestData request,
+      ShareGroupHeartbeatResponseData answer,
+      long nowNanos) {
+    boolean isChange = request.memberEpoch() != answer.memberEpoch();
+    return answer.errorCode() == Errors.NONE.code()
+        ? intervalMillis(request.groupId(), isChange, answer.heartbeatIntervalMs(), nowNanos)
+        : answer.heartbeatIntervalMs();
+  }
+
+  private synchronized int intervalMillis(
+      String groupId, boolean isChange, int usualMillis, long nowNanos) {
+    if (earlyNanos == 0) {
       return usualMillis;
     }
     while (!rebalancing.isEmpty() && nowNanos - rebalancing.firstEntry().getValue() >= 0) {
       rebalancing.pollFirstEntry();
     }
-    if (isChange(request, answer)) {
+    if (isChange) {
       long lastingNanos = REBALANCE_INTERVALS * TimeUnit.MILLISECONDS.toNanos(usualMillis);
-      rebalancing.putLast(request.groupId(), nowNanos + lastingNanos);
+      rebalancing.putLast(groupId, nowNanos + lastingNanos);
     }
-    boolean isRebalancing = rebalancing.getOrDefault(request.groupId(), nowNanos) - nowNanos > 0;
+    boolean isRebalancing = rebalancing.getOrDefault(groupId, nowNanos) - nowNanos > 0;
     long waitNanos = Math.max(earlyNanos, lastDueNanos + SPACING_NANOS - nowNanos);
     long waitMillis = Math.ceilDiv(waitNanos, 1_000_000);
     if (!isRebalancing || waitMillis >= usualMillis) {

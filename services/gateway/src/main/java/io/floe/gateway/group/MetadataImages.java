@@ -6,6 +6,7 @@ import io.floe.model.metadata.TopicRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
@@ -66,6 +67,10 @@ final class MetadataImages {
     }
     image = delta.apply(new MetadataProvenance(state.version(), 1, 0, true));
     return new Change(delta, image);
+  }
+
+  static TopicId topicId(Uuid id) {
+    return new TopicId(new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits()));
   }
 
   static Uuid uuid(TopicId id) {

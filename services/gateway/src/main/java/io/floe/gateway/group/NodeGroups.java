@@ -16,9 +16,9 @@ import io.floe.api.log.MetadataView;
 import io.floe.api.peer.LeaderCalls;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
+import io.floe.api.share.ShareGroups;
 import io.floe.api.transaction.TransactionException;
 import io.floe.model.PartitionId;
-import io.floe.model.TopicId;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.transaction.ProducerIdentity;
@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -73,6 +72,11 @@ final class NodeGroups implements Groups {
   @Override
   public NodeGroupAdmin admin() {
     return admin;
+  }
+
+  @Override
+  public ShareGroups shareGroups() {
+    return new NodeShareGroups(log, this, groups);
   }
 
   @Override
@@ -295,7 +299,7 @@ final class NodeGroups implements Groups {
                 partition.topic(),
                 _ ->
                     new ConsumerGroupHeartbeatRequestData.TopicPartitions()
-                        .setTopicId(uuid(topic.id())))
+                        .setTopicId(MetadataImages.uuid(topic.id())))
             .partitions()
             .add(partition.index());
       }
@@ -309,17 +313,7 @@ final class NodeGroups implements Groups {
     if (answer.assignment() != null) {
       assigned = new TreeSet<>();
       for (var partitions : answer.assignment().topicPartitions()) {
-        TopicRecord topic = log.metadata().topic(topicId(partitions.topicId()));
-        if (topic == null) {
-          // The coordinator knows a topic that this node does not know yet, or it is deleted: the
-          // member asks again, says everything, and gets its whole assignment for that.
-          throw new GroupException(
-              GroupError.COORDINATOR_UNAVAILABLE,
-              "topic " + partitions.topicId() + " is not known on this node yet");
-        }
-        for (int index : partitions.partitions()) {
-          assigned.add(new GroupPartition(topic.name(), index));
-        }
+        assigned.addAll(assigned(partitions.topicId(), partitions.partitions()));
       }
     }
     return new Membership(
@@ -329,17 +323,21 @@ final class NodeGroups implements Groups {
         assigned);
   }
 
-  private static Uuid uuid(TopicId id) {
-    return new Uuid(id.value().getMostSignificantBits(), id.value().getLeastSignificantBits());
-  }
-
-  private static TopicId topicId(Uuid id) {
-    return new TopicId(new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits()));
+  List<GroupPartition> assigned(Uuid topicId, List<Integer> partitions) {
+    TopicRecord topic = log.metadata().topic(MetadataImages.topicId(topicId));
+    if (topic == null) {
+      // The coordinator knows a topic that this node does not know yet, or it is deleted: the
+      // member asks again, says everything, and gets its whole assignment for that.
+      throw new GroupException(
+          GroupError.COORDINATOR_UNAVAILABLE,
+          "topic " + topicId + " is not known on this node yet");
+    }
+    return partitions.stream().map(index -> new GroupPartition(topic.name(), index)).toList();
   }
 
   // ---- to the coordinator and back
 
-  private <Q extends org.apache.kafka.common.protocol.Message>
+  <Q extends org.apache.kafka.common.protocol.Message>
       CompletableFuture<org.apache.kafka.common.protocol.Message> ask(
           String groupId, GroupRpc.Kind<Q> kind, Q request) {
     return groups
@@ -385,7 +383,7 @@ final class NodeGroups implements Groups {
         : failure(known, cause.getMessage());
   }
 
-  private static void check(short code, @Nullable String message) {
+  static void check(short code, @Nullable String message) {
     if (code != Errors.NONE.code()) {
       throw failure(Errors.forCode(code), message);
     }

@@ -22,13 +22,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.Deserializer;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The partitions of the internal topic as Kafka's coordinator runtime wants them: loaded when this
+/// The partitions of an internal topic as Kafka's coordinator runtime wants them: loaded when this
 /// node becomes the coordinator, appended to by a [CoordinatorLeadership] from then on.
 ///
 /// A partition is *elected* first ([#elect]); its leadership begins when the runtime loads it, so
@@ -49,6 +49,7 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
 
   private final Log log;
   private final Admin admin;
+  private final Deserializer<CoordinatorRecord> serde;
   private final Executor loaders;
   private final long checkpointBytes;
   private final boolean skipsDamage;
@@ -90,6 +91,7 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
   OffsetsLog(
       Log log,
       Admin admin,
+      Deserializer<CoordinatorRecord> serde,
       Executor loaders,
       long checkpointBytes,
       boolean skipsDamage,
@@ -97,6 +99,7 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
       BiConsumer<Elected, String> onTrouble) {
     this.log = log;
     this.admin = admin;
+    this.serde = serde;
     this.loaders = loaders;
     this.checkpointBytes = checkpointBytes;
     this.skipsDamage = skipsDamage;
@@ -191,7 +194,7 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
       // It resigned meanwhile, and the unload is on its way.
       return done;
     }
-    OffsetsReplay replay = new OffsetsReplay(name, as.log(), playback, skipsDamage, loaders);
+    OffsetsReplay replay = new OffsetsReplay(name, as.log(), playback, serde, skipsDamage, loaders);
     var _ =
         CompletableFuture.allOf()
             // Inside a stage, so that an exception fails the load.
@@ -348,9 +351,9 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
                         : failure));
   }
 
+  /// Does nothing: the runtime's offsets are not the log's, and checkpoints delete old records.
   @Override
   public CompletableFuture<Void> deleteRecords(TopicPartition name, long deleteBefore) {
-    return CompletableFuture.failedFuture(
-        new UnsupportedVersionException("share groups are not supported"));
+    return CompletableFuture.completedFuture(null);
   }
 }

@@ -24,12 +24,11 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.Deserializer;
-import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Replays one partition of the offsets topic into the coordinator, from its newest checkpoint to
-/// its high watermark.
+/// Replays one partition of a coordinator's topic into it, from its newest checkpoint to its high
+/// watermark.
 ///
 /// Steps run on the loader threads. A step that has to wait for another node gives its thread back.
 ///
@@ -46,7 +45,7 @@ final class OffsetsReplay {
   private final CoordinatorPlayback<CoordinatorRecord> playback;
   private final boolean skipsDamage;
   private final Executor loaders;
-  private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
+  private final Deserializer<CoordinatorRecord> serde;
   private final LatestValues latest = new LatestValues();
 
   private long offset;
@@ -63,11 +62,13 @@ final class OffsetsReplay {
       TopicPartition name,
       PartitionLog partition,
       CoordinatorPlayback<CoordinatorRecord> playback,
+      Deserializer<CoordinatorRecord> serde,
       boolean skipsDamage,
       Executor loaders) {
     this.name = name;
     this.partition = partition;
     this.playback = playback;
+    this.serde = serde;
     this.skipsDamage = skipsDamage;
     this.loaders = loaders;
   }

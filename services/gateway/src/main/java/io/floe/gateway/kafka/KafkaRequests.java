@@ -39,6 +39,8 @@ import io.floe.gateway.kafka.protocol.KafkaErrors;
 import io.floe.gateway.kafka.protocol.LeaderWaits;
 import io.floe.gateway.kafka.protocol.RequestContexts;
 import io.floe.gateway.kafka.protocol.RequestTime;
+import io.floe.gateway.kafka.share.ShareFetchRequests;
+import io.floe.gateway.kafka.share.ShareOffsetRequests;
 import io.floe.gateway.kafka.transaction.PartitionProducerRequests;
 import io.floe.gateway.kafka.transaction.TransactionAdminRequests;
 import io.floe.gateway.kafka.transaction.TransactionRequests;
@@ -72,6 +74,7 @@ import org.apache.kafka.common.requests.AddRaftVoterRequest;
 import org.apache.kafka.common.requests.AlterClientQuotasRequest;
 import org.apache.kafka.common.requests.AlterConfigsRequest;
 import org.apache.kafka.common.requests.AlterPartitionReassignmentsRequest;
+import org.apache.kafka.common.requests.AlterShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.AlterUserScramCredentialsRequest;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ConsumerGroupDescribeRequest;
@@ -82,6 +85,7 @@ import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.DeleteAclsRequest;
 import org.apache.kafka.common.requests.DeleteGroupsRequest;
 import org.apache.kafka.common.requests.DeleteRecordsRequest;
+import org.apache.kafka.common.requests.DeleteShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.DeleteTopicsRequest;
 import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
@@ -91,6 +95,7 @@ import org.apache.kafka.common.requests.DescribeGroupsRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
 import org.apache.kafka.common.requests.DescribeProducersRequest;
 import org.apache.kafka.common.requests.DescribeQuorumRequest;
+import org.apache.kafka.common.requests.DescribeShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.DescribeTopicPartitionsRequest;
 import org.apache.kafka.common.requests.DescribeTransactionsRequest;
 import org.apache.kafka.common.requests.DescribeUserScramCredentialsRequest;
@@ -116,6 +121,10 @@ import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.ShareAcknowledgeRequest;
+import org.apache.kafka.common.requests.ShareFetchRequest;
+import org.apache.kafka.common.requests.ShareGroupDescribeRequest;
+import org.apache.kafka.common.requests.ShareGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.SyncGroupRequest;
@@ -165,6 +174,8 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
   private final GroupRequests groups;
   private final GroupOffsetRequests groupOffsets;
   private final GroupAdminRequests groupAdmin;
+  private final ShareFetchRequests shareFetch;
+  private final ShareOffsetRequests shareOffsets;
   private final TransactionRequests transactions;
   private final TransactionAdminRequests transactionAdmin;
   private final PartitionProducerRequests partitionProducers;
@@ -217,6 +228,8 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     groups = new GroupRequests(coordinator, topics);
     groupOffsets = new GroupOffsetRequests(log, coordinator, node.security().audit());
     groupAdmin = new GroupAdminRequests(coordinator, node.security().audit());
+    shareFetch = new ShareFetchRequests(node, settings, responseMemory, timer);
+    shareOffsets = new ShareOffsetRequests(log, coordinator, node.security().audit());
     topicPartitions = new TopicPartitionsRequests(log, admin);
     cluster = new ClusterRequests(log, admin);
     logDirs = new LogDirsRequests(log, admin, readers);
@@ -251,6 +264,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
   public void beginShutdown() {
     leaderWaits.close();
     fetch.beginShutdown();
+    shareFetch.beginShutdown();
     coordinator.close();
   }
 
@@ -393,6 +407,13 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
       case ConsumerGroupDescribeRequest r -> groupAdmin.consumerDescribe(call.as(r));
       case StreamsGroupDescribeRequest r -> groupAdmin.streamsDescribe(call.as(r));
       case DeleteGroupsRequest r -> groupAdmin.delete(call.as(r));
+      case ShareGroupHeartbeatRequest r -> groups.shareHeartbeat(call.as(r));
+      case ShareGroupDescribeRequest r -> groupAdmin.shareDescribe(call.as(r));
+      case ShareFetchRequest r -> shareFetch.fetch(call.as(r));
+      case ShareAcknowledgeRequest r -> shareFetch.acknowledge(call.as(r));
+      case DescribeShareGroupOffsetsRequest r -> shareOffsets.describe(call.as(r));
+      case AlterShareGroupOffsetsRequest r -> shareOffsets.alter(call.as(r));
+      case DeleteShareGroupOffsetsRequest r -> shareOffsets.delete(call.as(r));
       default -> throw new IllegalStateException(call.request().apiKey() + " has no handler");
     }
   }

@@ -34,6 +34,11 @@ final class SupportedApis {
 
   private static final short TRANSACTION_VERSION = 2;
 
+  /// Level 2 of this feature has dead-letter topics.
+  private static final String SHARE_FEATURE = "share.version";
+
+  private static final short SHARE_VERSION = 2;
+
   private static final Map<ApiKeys, Range> SERVED =
       new EnumMap<>(
           Map.ofEntries(
@@ -88,9 +93,16 @@ final class SupportedApis {
               served(ApiKeys.CONSUMER_GROUP_DESCRIBE, 0, 1),
               served(ApiKeys.LIST_CONFIG_RESOURCES, 0, 1),
               served(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, 0, 0),
+              served(ApiKeys.SHARE_GROUP_HEARTBEAT, 1, 1),
+              served(ApiKeys.SHARE_GROUP_DESCRIBE, 1, 1),
+              served(ApiKeys.SHARE_FETCH, 1, 2),
+              served(ApiKeys.SHARE_ACKNOWLEDGE, 1, 2),
               served(ApiKeys.ADD_RAFT_VOTER, 0, 1),
               served(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, 0),
-              served(ApiKeys.STREAMS_GROUP_DESCRIBE, 0, 0)));
+              served(ApiKeys.STREAMS_GROUP_DESCRIBE, 0, 0),
+              served(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 0, 1),
+              served(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, 0, 0),
+              served(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, 0, 0)));
 
   private SupportedApis() {}
 
@@ -142,20 +154,23 @@ final class SupportedApis {
     ApiVersionsResponseData data = new ApiVersionsResponseData();
     if (level.isAtLeast(FeatureLevel.TRANSACTIONS)) {
       data.setFinalizedFeaturesEpoch(level.number());
-      data.supportedFeatures()
-          .add(
-              new SupportedFeatureKey()
-                  .setName(TRANSACTION_FEATURE)
-                  .setMinVersion(TRANSACTION_VERSION)
-                  .setMaxVersion(TRANSACTION_VERSION));
-      data.finalizedFeatures()
-          .add(
-              new FinalizedFeatureKey()
-                  .setName(TRANSACTION_FEATURE)
-                  .setMinVersionLevel(TRANSACTION_VERSION)
-                  .setMaxVersionLevel(TRANSACTION_VERSION));
+      addFeature(data, TRANSACTION_FEATURE, TRANSACTION_VERSION);
+    }
+    if (level.isAtLeast(FeatureLevel.SHARE_GROUPS)) {
+      addFeature(data, SHARE_FEATURE, SHARE_VERSION);
     }
     return data;
+  }
+
+  private static void addFeature(ApiVersionsResponseData data, String name, short version) {
+    data.supportedFeatures()
+        .add(new SupportedFeatureKey().setName(name).setMinVersion(version).setMaxVersion(version));
+    data.finalizedFeatures()
+        .add(
+            new FinalizedFeatureKey()
+                .setName(name)
+                .setMinVersionLevel(version)
+                .setMaxVersionLevel(version));
   }
 
   private static ApiVersionCollection versions() {

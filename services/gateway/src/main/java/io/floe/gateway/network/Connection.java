@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -40,6 +42,7 @@ public final class Connection {
   private final Selector selector;
   private final NetworkSettings settings;
   private final ArrayDeque<Exchange> inFlight = new ArrayDeque<>();
+  private final List<Runnable> goneHooks = new ArrayList<>(0);
   private final AtomicBoolean isWoken = new AtomicBoolean();
 
   /// The longest pause that was asked for since the network thread last looked.
@@ -305,6 +308,15 @@ public final class Connection {
       exchange.abandon();
     }
     inFlight.clear();
+    goneHooks.forEach(Runnable::run);
+  }
+
+  void onGone(Runnable action) {
+    if (isGone) {
+      action.run();
+    } else {
+      goneHooks.add(action);
+    }
   }
 
   /// Runs deadlines that have passed. Says why the connection should be closed, or null.

@@ -188,6 +188,12 @@ public final class Exchange {
     action.run();
   }
 
+  /// Runs `action` on the network thread when the connection is gone; at once if it is. Only on the
+  /// network thread.
+  public void onDisconnect(Runnable action) {
+    connection.onGone(action);
+  }
+
   synchronized @Nullable Answer given() {
     return answer;
   }

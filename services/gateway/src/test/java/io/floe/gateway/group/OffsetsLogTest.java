@@ -113,6 +113,7 @@ final class OffsetsLogTest {
         new OffsetsLog(
             log,
             log.admin(),
+            new GroupCoordinatorRecordSerde(),
             Runnable::run,
             checkpointBytes,
             false,
@@ -188,6 +189,7 @@ final class OffsetsLogTest {
           new OffsetsLog(
               log,
               log.admin(),
+              new GroupCoordinatorRecordSerde(),
               loader,
               1 << 20,
               skipsCheckpointLookup,
@@ -225,6 +227,7 @@ final class OffsetsLogTest {
         new OffsetsLog(
             log,
             log.admin(),
+            new GroupCoordinatorRecordSerde(),
             Runnable::run,
             1 << 20,
             skipsDamage,
@@ -255,6 +258,7 @@ final class OffsetsLogTest {
         new OffsetsLog(
             log,
             log.admin(),
+            new GroupCoordinatorRecordSerde(),
             Runnable::run,
             1 << 20,
             true,
@@ -288,6 +292,7 @@ final class OffsetsLogTest {
         new OffsetsLog(
             log,
             log.admin(),
+            new GroupCoordinatorRecordSerde(),
             loads::add,
             1 << 20,
             false,

@@ -4,16 +4,16 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.jspecify.annotations.Nullable;
 
-/// Finds the topics that the messages of consumer and streams groups name.
+/// Finds the topics that the messages of consumer, share and streams groups name.
 public final class GroupTopics {
   private GroupTopics() {}
 
-  static Set<String> of(ConsumerGroupHeartbeatRequestData heartbeat) {
-    List<String> subscribed = heartbeat.subscribedTopicNames();
+  static Set<String> subscribed(@Nullable List<String> subscribed) {
     return subscribed == null ? Set.of() : new LinkedHashSet<>(subscribed);
   }
 
@@ -36,6 +36,14 @@ public final class GroupTopics {
     for (var member : group.members()) {
       member.assignment().topicPartitions().forEach(topic -> topics.add(topic.topicName()));
       member.targetAssignment().topicPartitions().forEach(topic -> topics.add(topic.topicName()));
+    }
+    return topics;
+  }
+
+  public static Set<String> of(ShareGroupDescribeResponseData.DescribedGroup group) {
+    Set<String> topics = new LinkedHashSet<>();
+    for (var member : group.members()) {
+      member.assignment().topicPartitions().forEach(topic -> topics.add(topic.topicName()));
     }
     return topics;
   }

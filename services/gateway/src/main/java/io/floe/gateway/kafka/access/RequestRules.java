@@ -28,6 +28,7 @@ import org.apache.kafka.common.requests.AddRaftVoterRequest;
 import org.apache.kafka.common.requests.AlterClientQuotasRequest;
 import org.apache.kafka.common.requests.AlterConfigsRequest;
 import org.apache.kafka.common.requests.AlterPartitionReassignmentsRequest;
+import org.apache.kafka.common.requests.AlterShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.AlterUserScramCredentialsRequest;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ConsumerGroupDescribeRequest;
@@ -38,6 +39,7 @@ import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.DeleteAclsRequest;
 import org.apache.kafka.common.requests.DeleteGroupsRequest;
 import org.apache.kafka.common.requests.DeleteRecordsRequest;
+import org.apache.kafka.common.requests.DeleteShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.DeleteTopicsRequest;
 import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
@@ -47,6 +49,7 @@ import org.apache.kafka.common.requests.DescribeGroupsRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
 import org.apache.kafka.common.requests.DescribeProducersRequest;
 import org.apache.kafka.common.requests.DescribeQuorumRequest;
+import org.apache.kafka.common.requests.DescribeShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.DescribeTopicPartitionsRequest;
 import org.apache.kafka.common.requests.DescribeTransactionsRequest;
 import org.apache.kafka.common.requests.DescribeUserScramCredentialsRequest;
@@ -70,12 +73,17 @@ import org.apache.kafka.common.requests.OffsetDeleteRequest;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.ShareAcknowledgeRequest;
+import org.apache.kafka.common.requests.ShareFetchRequest;
+import org.apache.kafka.common.requests.ShareGroupDescribeRequest;
+import org.apache.kafka.common.requests.ShareGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.SyncGroupRequest;
 import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import org.apache.kafka.common.requests.UnregisterBrokerRequest;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
+import org.jspecify.annotations.Nullable;
 
 /// The rule of every request: the operations that Kafka requires for it.
 final class RequestRules {
@@ -153,8 +161,21 @@ final class RequestRules {
       case SyncGroupRequest r -> needs(onGroup(READ, r.data().groupId()));
       case HeartbeatRequest r -> needs(onGroup(READ, r.data().groupId()));
       case LeaveGroupRequest r -> needs(onGroup(READ, r.data().groupId()));
-      case ConsumerGroupHeartbeatRequest r -> member(r.data().groupId(), GroupTopics.of(r.data()));
+      case ConsumerGroupHeartbeatRequest r ->
+          member(r.data().groupId(), GroupTopics.subscribed(r.data().subscribedTopicNames()));
       case StreamsGroupHeartbeatRequest r -> member(r.data().groupId(), GroupTopics.of(r.data()));
+
+      // Share groups. A session checks the topics at each step.
+      case ShareGroupHeartbeatRequest r ->
+          member(r.data().groupId(), GroupTopics.subscribed(r.data().subscribedTopicNames()));
+      case ShareFetchRequest r -> needs(onShareGroup(r.data().groupId()));
+      case ShareAcknowledgeRequest r -> needs(onShareGroup(r.data().groupId()));
+      case ShareGroupDescribeRequest _, DescribeShareGroupOffsetsRequest _ ->
+          OPEN.eachGroup(group(DESCRIBE)).eachTopic(topic(DESCRIBE));
+      case AlterShareGroupOffsetsRequest r ->
+          needs(onGroup(READ, r.data().groupId())).eachTopic(topic(READ));
+      case DeleteShareGroupOffsetsRequest r ->
+          needs(onGroup(DELETE, r.data().groupId())).eachTopic(topic(READ));
 
       // Committed offsets
       case OffsetCommitRequest r -> needs(onGroup(READ, r.data().groupId())).eachTopic(topic(READ));
@@ -206,6 +227,11 @@ final class RequestRules {
 
   private static Check onGroup(AclOperation operation, String group) {
     return Check.of(operation, Resource.group(group));
+  }
+
+  /// A request without a group id is refused as invalid.
+  private static Check onShareGroup(@Nullable String group) {
+    return group == null ? Check.OPEN : onGroup(READ, group);
   }
 
   private static Rule member(String group, Set<String> topics) {

@@ -54,7 +54,8 @@ public final class CoordinatorRequests {
                   found -> response(call, found)));
     } else {
       // Listed as served all the same: librdkafka waits for ever for what it cannot ask for.
-      call.refuse(Errors.UNSUPPORTED_VERSION.exception("share groups are not supported"));
+      call.refuse(
+          Errors.UNSUPPORTED_VERSION.exception("only the nodes themselves use share coordinators"));
     }
   }
 

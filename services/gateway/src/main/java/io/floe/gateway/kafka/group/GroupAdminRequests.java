@@ -18,6 +18,7 @@ import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupRe
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResultCollection;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ConsumerGroupDescribeRequest;
@@ -28,6 +29,8 @@ import org.apache.kafka.common.requests.DescribeGroupsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
 import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.ListGroupsResponse;
+import org.apache.kafka.common.requests.ShareGroupDescribeRequest;
+import org.apache.kafka.common.requests.ShareGroupDescribeResponse;
 import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
 import org.apache.kafka.common.requests.StreamsGroupDescribeResponse;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
@@ -166,6 +169,38 @@ public final class GroupAdminRequests {
   private static StreamsGroupDescribeResponseData.DescribedGroup streamsError(
       String id, short error) {
     return new StreamsGroupDescribeResponseData.DescribedGroup().setGroupId(id).setErrorCode(error);
+  }
+
+  public void shareDescribe(Call<ShareGroupDescribeRequest> call) {
+    Named named = Named.of(call, call.request().data().groupIds());
+    call.answerWhen(
+        groups.service().shareGroupDescribe(call.context(), named.allowed()),
+        found ->
+            new ShareGroupDescribeResponse(
+                new ShareGroupDescribeResponseData()
+                    .setGroups(
+                        named.results(
+                            found.stream().map(group -> shown(call, group)),
+                            id -> shareError(id, GROUP_DENIED)))));
+  }
+
+  private static ShareGroupDescribeResponseData.DescribedGroup shown(
+      Call<ShareGroupDescribeRequest> call, ShareGroupDescribeResponseData.DescribedGroup group) {
+    Rights rights = call.rights();
+    if (!GroupTopics.of(group).stream().allMatch(rights::mayUseTopic)) {
+      return shareError(group.groupId(), TOPIC_DENIED).setErrorMessage(HIDDEN_TOPICS);
+    }
+    for (var member : group.members()) {
+      member.setSubscribedTopicNames(
+          member.subscribedTopicNames().stream().filter(rights::seesTopic).toList());
+    }
+    return call.request().data().includeAuthorizedOperations() && group.errorCode() == 0
+        ? group.setAuthorizedOperations(AuthorizedOperations.onGroup(rights, group.groupId()))
+        : group;
+  }
+
+  private static ShareGroupDescribeResponseData.DescribedGroup shareError(String id, short error) {
+    return new ShareGroupDescribeResponseData.DescribedGroup().setGroupId(id).setErrorCode(error);
   }
 
   public void delete(Call<DeleteGroupsRequest> call) {

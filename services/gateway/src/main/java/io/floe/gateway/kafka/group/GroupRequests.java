@@ -17,6 +17,8 @@ import org.apache.kafka.common.requests.JoinGroupRequest;
 import org.apache.kafka.common.requests.JoinGroupResponse;
 import org.apache.kafka.common.requests.LeaveGroupRequest;
 import org.apache.kafka.common.requests.LeaveGroupResponse;
+import org.apache.kafka.common.requests.ShareGroupHeartbeatRequest;
+import org.apache.kafka.common.requests.ShareGroupHeartbeatResponse;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
@@ -85,6 +87,12 @@ public final class GroupRequests {
     call.answerWhen(
         groups.heartbeat(call.context(), call.request().data()),
         ConsumerGroupHeartbeatResponse::new);
+  }
+
+  public void shareHeartbeat(Call<ShareGroupHeartbeatRequest> call) {
+    call.answerWhen(
+        groups.shareHeartbeat(call.context(), call.request().data()),
+        ShareGroupHeartbeatResponse::new);
   }
 
   /// The answer may ask for internal topics of the application: they are made in the background,

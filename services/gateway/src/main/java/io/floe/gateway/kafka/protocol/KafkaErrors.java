@@ -4,6 +4,7 @@ import io.floe.api.admin.AdminResult;
 import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
 import io.floe.api.security.AccessDeniedException;
+import io.floe.api.share.ShareError;
 import io.floe.model.batch.BatchValidation;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
@@ -68,6 +69,19 @@ public final class KafkaErrors {
   /// The batch may be in the log: idempotent producers may send it again, others at their own risk.
   public static Errors ofUnknownOutcome() {
     return Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND;
+  }
+
+  public static Errors of(ShareError error) {
+    return switch (error) {
+      case NOT_LEADER -> Errors.NOT_LEADER_OR_FOLLOWER;
+      case UNKNOWN_PARTITION -> Errors.UNKNOWN_TOPIC_OR_PARTITION;
+      // Not a retriable error: a repeated acknowledgement would find its lock gone.
+      case NOT_INITIALIZED, OUTCOME_UNKNOWN -> Errors.UNKNOWN_SERVER_ERROR;
+      case LOCK_NOT_HELD -> Errors.INVALID_RECORD_STATE;
+      case SESSION_LIMIT -> Errors.SHARE_SESSION_LIMIT_REACHED;
+      case INVALID_REQUEST -> Errors.INVALID_REQUEST;
+      case UNSUPPORTED -> Errors.UNSUPPORTED_VERSION;
+    };
   }
 
   public static Errors of(AdminResult.Reason reason) {
