@@ -12,6 +12,8 @@ import io.floe.simulation.cluster.compaction.CompactionCase;
 import io.floe.simulation.raft.RaftBug;
 import io.floe.simulation.raft.RaftFault;
 import io.floe.simulation.raft.RaftSimulation;
+import io.floe.simulation.share.ShareBug;
+import io.floe.simulation.share.ShareSimulation;
 import io.floe.simulation.transaction.TransactionBug;
 import io.floe.simulation.transaction.TransactionCase;
 import java.io.IOException;
@@ -39,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 /// prints what they went through; a hundred or more must have gone through everything. Many seeds
 /// run on all processors, and the first of them that broke a promise is the one told of. `--raft`
 /// runs the metadata group instead of a partition, `--cluster` the data plane of a whole cluster.
-/// `--scale` is [ScaleCommand], and `--tiering` is [TieringSeeds].
+/// `--scale` is [ScaleCommand], `--tiering` is [TieringSeeds], and `--share` runs a
+/// [ShareSimulation].
 ///
 /// Options: `--steps N` (default 3000; 12000 with `--compaction`) before the calm, `--crash-at N`
 /// (of a partition only), `--bug NAME` (see [PlantedBug], [RaftBug], [ClusterBug],
@@ -50,6 +53,7 @@ import org.jspecify.annotations.Nullable;
 /// [ClusterSimulation.Special]), `--compaction` (of `--cluster`, alone or with one of those; its
 /// bugs are [CompactionBug]), `--crash-signals` (of `--raft` or `--cluster`), `--quiet`.
 public final class SimulationCommand {
+  private static final String SHARE_OPTIONS = "--share (--seed N | --seeds A..B) [--bug NAME]";
   private static final String USAGE =
       "usage: [--raft | --cluster] --seed N | --seeds A..B [--steps N] [--crash-at N] [--bug NAME]"
           + " [--trace FILE] [--quiet]"
@@ -59,7 +63,9 @@ public final class SimulationCommand {
           + " [--compaction]\n       "
           + ScaleCommand.OPTIONS
           + "\n       "
-          + TieringSeeds.OPTIONS;
+          + TieringSeeds.OPTIONS
+          + "\n       "
+          + SHARE_OPTIONS;
 
   /// So many seeds must have gone through everything.
   private static final int SEEDS_OF_A_SET = 100;
@@ -104,6 +110,11 @@ public final class SimulationCommand {
     }
     if (Arrays.asList(args).contains("--tiering")) {
       return TieringSeeds.run(args, out);
+    }
+    if (Arrays.asList(args).contains("--share")) {
+      String line =
+          String.join(" ", Arrays.stream(args).filter(each -> !each.equals("--share")).toList());
+      return SeedRange.run(line, SHARE_OPTIONS, ShareBug.NONE, ShareSimulation::run, out);
     }
     SimulationCommand command = new SimulationCommand(out);
     try {

@@ -1,19 +1,11 @@
 package io.floe.simulation.command;
 
-import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.tiering.TieringException;
 import io.floe.simulation.tiering.PebibyteSimulation;
 import io.floe.simulation.tiering.TieringBug;
-import io.floe.simulation.tiering.TieringCase;
 import io.floe.simulation.tiering.TieringSimulation;
 import java.io.PrintStream;
-import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Runs seeds of a [TieringSimulation], or the [PebibyteSimulation].
@@ -30,35 +22,7 @@ final class TieringSeeds {
     if (line.equals("--pebibyte")) {
       return pebibyte(out);
     }
-    Matcher options =
-        Pattern.compile(
-                "(?:--seed (\\d{1,18})|--seeds (\\d{1,18})\\.\\.(\\d{1,18}))(?: --bug (\\w+))?")
-            .matcher(line);
-    String name = options.matches() ? Objects.requireNonNullElse(options.group(4), "NONE") : "";
-    TieringBug bug =
-        Stream.of(TieringBug.values())
-            .filter(each -> each.name().equalsIgnoreCase(name))
-            .findFirst()
-            .orElse(null);
-    if (bug == null) {
-      out.println("usage: " + OPTIONS + "; the bugs are " + Arrays.toString(TieringBug.values()));
-      return 2;
-    }
-    boolean isOne = options.group(1) != null;
-    Map<TieringCase, Long> cases = new EnumMap<>(TieringCase.class);
-    for (long seed = Long.parseLong(options.group(isOne ? 1 : 2));
-        seed <= Long.parseLong(options.group(isOne ? 1 : 3));
-        seed++) {
-      try {
-        TieringSimulation.run(seed, bug, isOne ? out::println : null)
-            .forEach((each, count) -> cases.merge(each, count, Long::sum));
-      } catch (BrokenInvariant broken) {
-        out.println("seed " + seed + ": BROKEN " + broken.getMessage());
-        return 1;
-      }
-    }
-    out.println("every invariant holds: " + cases);
-    return 0;
+    return SeedRange.run(line, OPTIONS, TieringBug.NONE, TieringSimulation::run, out);
   }
 
   private static int pebibyte(PrintStream out) {

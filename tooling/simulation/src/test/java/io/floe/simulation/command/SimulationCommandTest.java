@@ -35,6 +35,15 @@ class SimulationCommandTest {
   }
 
   @Test
+  void runsASharePartitionAndRefusesOptionsThatItDoesNotHave() {
+    assertThat(run("--share", "--seeds", "1..9", "--bug", "start_passes_unfinished")).isEqualTo(1);
+    assertThat(output()).contains("seed 1: BROKEN");
+    assertThat(run("--share", "--seeds", "2..1")).isEqualTo(2);
+    assertThat(run("--share", "--seed", "1", "--steps", "9")).isEqualTo(2);
+    assertThat(output()).contains("2..1 is empty", "KEYS_NOT_REREAD");
+  }
+
+  @Test
   void saysWhichSeedBroke() {
     assertThat(run("--seeds", "1..30", "--bug", "ack_before_sync")).isEqualTo(1);
     assertThat(output()).contains("BROKEN", "--seed 1 --steps 3000");

@@ -1,0 +1,69 @@
+package io.floe.simulation.share;
+
+import io.floe.model.share.LockOwner;
+import io.floe.model.share.RecordState;
+import io.floe.model.share.ShareRules;
+
+/// Broken rules that the checks must catch. Those that [#rules] does not plant in the core are
+/// planted in [ShareLeader] and [StateCoordinator].
+public enum ShareBug {
+  NONE,
+  CONFIRMS_BEFORE_COMMIT,
+  LOADS_WITHOUT_FENCING,
+  NO_LEADERSHIP_CHECK,
+  DELTAS_UNDER_CHECKPOINTS,
+  START_PASSES_UNFINISHED,
+  STALE_TIMER_AFTER_RENEWAL,
+  ANOTHER_MEMBER_ACKNOWLEDGES,
+  KEY_FREED_BY_RELEASE,
+  KEY_FREED_BY_UNCOMMITTED_ACCEPT,
+  KEYS_NOT_REREAD,
+  FINISHED_BEFORE_DEAD_LETTER,
+  STALE_STATE_AFTER_RESET,
+  RELOADS_WHOLE_BATCH;
+
+  ShareRules rules() {
+    ShareBug bug = this;
+    return new ShareRules() {
+      @Override
+      protected boolean isCommitted(long write, long committedWrite) {
+        return bug == CONFIRMS_BEFORE_COMMIT || super.isCommitted(write, committedWrite);
+      }
+
+      @Override
+      protected boolean isVerified(long sessionWrite, long committedWrite) {
+        return bug == STALE_STATE_AFTER_RESET || super.isVerified(sessionWrite, committedWrite);
+      }
+
+      @Override
+      protected boolean holdsLock(LockOwner holder, LockOwner member) {
+        return bug == ANOTHER_MEMBER_ACKNOWLEDGES || super.holdsLock(holder, member);
+      }
+
+      @Override
+      protected long renewedDeadline(long deadlineMillis, long nowMillis, long lockMillis) {
+        return bug == STALE_TIMER_AFTER_RENEWAL
+            ? deadlineMillis
+            : super.renewedDeadline(deadlineMillis, nowMillis, lockMillis);
+      }
+
+      @Override
+      protected boolean holdsKey(RecordState state) {
+        return !(bug == KEY_FREED_BY_RELEASE && state == RecordState.DELAYED)
+            && !(bug == KEY_FREED_BY_UNCOMMITTED_ACCEPT && state == RecordState.FINISHED)
+            && super.holdsKey(state);
+      }
+
+      @Override
+      protected long keyOnAdmission(long key, boolean wasDelivered) {
+        return bug == KEYS_NOT_REREAD && wasDelivered ? 0 : super.keyOnAdmission(key, wasDelivered);
+      }
+
+      @Override
+      protected boolean mayPass(RecordState state) {
+        return (bug == START_PASSES_UNFINISHED && state == RecordState.ACQUIRED)
+            || super.mayPass(state);
+      }
+    };
+  }
+}
