@@ -61,6 +61,18 @@ class ShareLocksTest {
   }
 
   @Test
+  void aSessionThatIsVerifiedAgainKeepsItsLocksButWaitsForAWrite() {
+    TestPartition partition = configs().over("--");
+    partition.fetch(A, 1);
+
+    partition.core.verifyAgain(A);
+    assertThat(partition.fetch(A)).isEmpty();
+    partition.acknowledge(A, RENEW, 0);
+    partition.commit();
+    assertThat(partition.fetch(A)).containsExactly(1L);
+  }
+
+  @Test
   void completesABatchOnlyIfAskedTo() {
     TestPartition partition = configs().over(Batches.of(0, "---"), Batches.of(3, "---"));
 
