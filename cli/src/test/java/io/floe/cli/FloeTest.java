@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 final class FloeTest {
@@ -86,6 +88,23 @@ final class FloeTest {
     assertThat(run("consume", "t", "--from-beginning", "--from", "latest", "-b", "no-port"))
         .isEqualTo(ExitCodes.USAGE);
     assertThat(err.toString()).contains("--from-beginning contradicts --from latest");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--group=g",
+        "--from=earliest",
+        "--from-beginning",
+        "--partition=0",
+        "--until-end",
+        "--isolation-level=read_committed"
+      })
+  void refusesOptionsThatAShareGroupWouldIgnore(String option) {
+    assertThat(run("consume", "t", "--share-group", "workers", option, "-b", "no-port"))
+        .isEqualTo(ExitCodes.USAGE);
+    assertThat(err.toString())
+        .contains(option.split("=", -1)[0] + " cannot be used with --share-group");
   }
 
   @Test

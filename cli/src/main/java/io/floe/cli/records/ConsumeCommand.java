@@ -2,7 +2,7 @@ package io.floe.cli.records;
 
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ConsumeOptions;
-import io.floe.adminclient.RemoteRecords;
+import io.floe.adminclient.ConsumedRecords;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.ConsumeFrom;
 import io.floe.cli.options.HelpOption;
@@ -13,6 +13,7 @@ import io.floe.cli.output.Terminal;
 import io.floe.model.transaction.Isolation;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,11 +34,16 @@ import picocli.CommandLine.Parameters;
       "  floe consume orders --from 1h          # the last hour, then wait for more",
       "  floe consume orders --partition 2 --from 1500",
       "  floe consume orders --group billing    # shares the partitions with others",
+      "  floe consume jobs --share-group workers  # shares the records with others",
       "",
       "Order is kept within each partition. Plain output ends each record with a",
       "line feed, so take --json for values that may hold one. JSON shows bytes that",
       "are not UTF-8 as keyBase64 and valueBase64. 'floe produce --from-json' reads",
       "this JSON back.",
+      "",
+      "A share group's own settings say where it starts (share.auto.offset.reset, by",
+      "default latest) and what it reads (share.isolation.level). Set them with",
+      "'floe group alter'.",
     })
 public final class ConsumeCommand implements Runnable {
   @Mixin HelpOption help = new HelpOption();
@@ -64,6 +70,14 @@ public final class ConsumeCommand implements Runnable {
       paramLabel = "NAME",
       description = "Join this group, start at its committed offsets, and commit what was printed.")
   @Nullable String group;
+
+  @Option(
+      names = "--share-group",
+      paramLabel = "NAME",
+      description =
+          "Join this share group, accept each record that was printed, and release the others on"
+              + " exit.")
+  @Nullable String shareGroup;
 
   @Option(
       names = {"-n", "--count"},
@@ -93,7 +107,7 @@ public final class ConsumeCommand implements Runnable {
           "read_committed (default) skips aborted records and waits at an open transaction, which"
               + " is also the end for --until-end and --from latest. read_uncommitted prints all"
               + " records.")
-  Isolation isolation = Isolation.READ_COMMITTED;
+  @Nullable Isolation isolation;
 
   @Option(
       names = "--print",
@@ -114,17 +128,12 @@ public final class ConsumeCommand implements Runnable {
     if (isJson && !fields.isEmpty()) {
       throw CommandFailure.usage("--json has all fields; leave out --print");
     }
-    ConsumeFrom where = from == null ? ConsumeFrom.parse("earliest") : from;
-    if (isFromBeginning && !(where.start() instanceof ConsumeOptions.Start.Earliest)) {
-      throw CommandFailure.usage("--from-beginning contradicts --from " + where.text());
-    }
-    ConsumeOptions options =
-        new ConsumeOptions(topic, group, partitions, where.start(), count, isUntilEnd, isolation);
-    where.echo("--from", Terminal.standardError());
+    Function<ClusterConnection, ConsumedRecords> source =
+        shareGroup == null ? partitionSource() : shareSource(shareGroup);
     try (NormalEnd end = NormalEnd.install();
         StandardOutput out = StandardOutput.open();
         ClusterConnection log = node.connect();
-        RemoteRecords records = log.consume(options)) {
+        ConsumedRecords records = source.apply(log)) {
       end.stopBy(records::stop);
       RecordPrinter printer = new RecordPrinter(out, fields, isJson);
       while (true) {
@@ -140,6 +149,40 @@ public final class ConsumeCommand implements Runnable {
       }
       out.flush();
       records.processed();
+    }
+  }
+
+  private Function<ClusterConnection, ConsumedRecords> partitionSource() {
+    ConsumeFrom where = from == null ? ConsumeFrom.parse("earliest") : from;
+    if (isFromBeginning && !(where.start() instanceof ConsumeOptions.Start.Earliest)) {
+      throw CommandFailure.usage("--from-beginning contradicts --from " + where.text());
+    }
+    Isolation level = isolation == null ? Isolation.READ_COMMITTED : isolation;
+    ConsumeOptions options =
+        new ConsumeOptions(topic, group, partitions, where.start(), count, isUntilEnd, level);
+    where.echo("--from", Terminal.standardError());
+    return log -> log.consume(options);
+  }
+
+  private Function<ClusterConnection, ConsumedRecords> shareSource(String name) {
+    if (name.isBlank()) {
+      throw CommandFailure.usage("--share-group: the name must not be blank");
+    }
+    String start = "the group's share.auto.offset.reset and 'floe group reset' say where it starts";
+    refuseWithShareGroup(group != null, "--group", "a consumer is in one group");
+    refuseWithShareGroup(from != null, "--from", start);
+    refuseWithShareGroup(isFromBeginning, "--from-beginning", start);
+    refuseWithShareGroup(!partitions.isEmpty(), "--partition", "the cluster assigns partitions");
+    refuseWithShareGroup(
+        isUntilEnd, "--until-end", "any record may go to another member; use --count");
+    refuseWithShareGroup(
+        isolation != null, "--isolation-level", "set the group's share.isolation.level");
+    return log -> log.consumeShared(topic, name, count, Terminal.standardError()::warn);
+  }
+
+  private static void refuseWithShareGroup(boolean isGiven, String option, String reason) {
+    if (isGiven) {
+      throw CommandFailure.usage(option + " cannot be used with --share-group: " + reason);
     }
   }
 }

@@ -5,6 +5,7 @@ import io.floe.model.batch.NativeCodecs;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
@@ -136,6 +137,17 @@ public final class ClusterConnection implements AutoCloseable {
       topics().requireReadable(options.topic());
     }
     return RemoteRecords.open(common, options);
+  }
+
+  /// The records of a topic that a new member of a share group acquires.
+  ///
+  /// @param count after how many records to stop, -1 for never
+  /// @param warnings told when processed records may be delivered again
+  public ConsumedRecords consumeShared(
+      String topic, String group, long count, Consumer<String> warnings) {
+    // Also fails for an unknown topic, on which a share consumer would wait in silence.
+    topics().requireReadable(topic);
+    return new ShareRecords(common, topic, group, count, warnings);
   }
 
   @Override

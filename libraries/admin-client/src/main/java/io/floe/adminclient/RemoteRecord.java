@@ -1,6 +1,9 @@
 package io.floe.adminclient;
 
+import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /// A consumed record.
@@ -31,6 +34,21 @@ public final class RemoteRecord {
     this.key = key;
     this.value = value;
     this.headers = List.copyOf(headers);
+  }
+
+  static RemoteRecord of(ConsumerRecord<byte[], byte[]> record) {
+    List<RemoteHeader> headers = new ArrayList<>();
+    for (Header header : record.headers()) {
+      headers.add(new RemoteHeader(header.key(), header.value()));
+    }
+    return new RemoteRecord(
+        record.topic(),
+        record.partition(),
+        record.offset(),
+        record.timestamp(),
+        record.key(),
+        record.value(),
+        headers);
   }
 
   public String topic() {

@@ -29,7 +29,6 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
-import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: one thread iterates; [#stop()] and [#close()] may be called from any thread and
 /// end the iteration.
-public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseable {
+public final class RemoteRecords implements ConsumedRecords {
   /// With `isUntilEnd`, how long nothing may come before the end: longer than any fail-over.
   private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
 
@@ -253,7 +252,7 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
     return partitions;
   }
 
-  /// Whether a record is here already, so that [#hasNext()] answers without waiting.
+  @Override
   public boolean hasBuffered() {
     consuming.lock();
     try {
@@ -342,21 +341,10 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
           new OffsetAndMetadata(record.offset() + 1));
     }
     remaining--;
-    List<RemoteHeader> headers = new ArrayList<>();
-    for (Header header : record.headers()) {
-      headers.add(new RemoteHeader(header.key(), header.value()));
-    }
-    return new RemoteRecord(
-        record.topic(),
-        record.partition(),
-        record.offset(),
-        record.timestamp(),
-        record.key(),
-        record.value(),
-        headers);
+    return RemoteRecord.of(record);
   }
 
-  /// All records that were handed out so far are done with.
+  @Override
   public void processed() {
     consuming.lock();
     try {
@@ -439,7 +427,7 @@ public final class RemoteRecords implements Iterator<RemoteRecord>, AutoCloseabl
     }
   }
 
-  /// Ends the iteration; what was handed out can still be [#processed()].
+  @Override
   public void stop() {
     isClosed = true;
     consumer.wakeup();
