@@ -31,6 +31,18 @@ final class GatewaySettingsTest {
   }
 
   @Test
+  void refusesCoordinatorSettingsThatWouldHaveNoEffect() {
+    assertThatThrownBy(
+            () ->
+                GatewayFixture.groupSettings(
+                    """
+                    kafka.group.streams.topology.description.plugin.class = java.lang.Object
+                    kafka.group.consumer.assignor.offload.enable = false
+                    """))
+        .hasMessageContainingAll("class is not supported", "enable is not supported");
+  }
+
+  @Test
   void refusesBatchesThatFitInNoRequest() {
     assertThatThrownBy(() -> GatewayFixture.settings("request-bytes-max = 1MiB"))
         .hasMessageContaining("batch-bytes-max");

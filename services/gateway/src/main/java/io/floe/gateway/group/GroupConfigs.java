@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: any thread, but [#follow], which belongs to one.
 public final class GroupConfigs {
+  /// New in Kafka 4.4. A node that was rolled back would refuse every change to such a group.
+  private static final Set<String> OF_LEVEL_8 =
+      Set.of("streams.assignor.name", "streams.rack.aware.assignment.tags");
+
   private final MetadataView log;
   private final GroupCoordinatorConfig coordinator;
   private final Map<String, Object> nodeSettings;
@@ -147,7 +151,7 @@ public final class GroupConfigs {
             + String.join(", ", all.keySet());
       }
       String tooEarly = log.metadata().featureLevel().problem(FeatureLevel.SHARE_GROUPS, name);
-      if (tooEarly != null && QueueConfigs.isOfShareGroups(name)) {
+      if (tooEarly != null && (QueueConfigs.isOfShareGroups(name) || OF_LEVEL_8.contains(name))) {
         return tooEarly;
       }
     }

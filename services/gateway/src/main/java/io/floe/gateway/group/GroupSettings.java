@@ -1,5 +1,6 @@
 package io.floe.gateway.group;
 
+import org.jspecify.annotations.Nullable;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
@@ -86,7 +87,7 @@ public record GroupSettings(
     for (Map.Entry<String, ConfigValue> entry : groups.getConfig(KAFKA).entrySet()) {
       // A name with dots may be written as a path or in quotes.
       String name = String.join(".", ConfigUtil.splitPath(entry.getKey()));
-      String unsupported = ShareSettings.whyUnsupported(name);
+      String unsupported = whyUnsupported(name);
       if (unsupported != null) {
         mistakes.add("kafka." + name + " is not supported: " + unsupported);
       } else if (GroupCoordinatorConfig.CONFIG_DEF.names().contains(name)
@@ -104,6 +105,15 @@ public record GroupSettings(
       mistakes.add("kafka: " + e.getMessage());
     }
     return found;
+  }
+
+  private static @Nullable String whyUnsupported(String name) {
+    if (name.equals("group.streams.topology.description.plugin.class")) {
+      return "the requests for topology descriptions are not served";
+    }
+    return name.endsWith(".assignor.offload.enable")
+        ? "Kafka 4.4 defines it, but never offloads an assignment"
+        : ShareSettings.whyUnsupported(name);
   }
 
   GroupCoordinatorConfig coordinator() {

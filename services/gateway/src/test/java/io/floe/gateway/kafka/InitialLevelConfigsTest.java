@@ -53,6 +53,20 @@ final class InitialLevelConfigsTest {
           .extracting(ConfigEntry::name)
           .contains("compression.type")
           .doesNotContain("preallocate");
+
+      var group = new ConfigResource(ConfigResource.Type.GROUP, "g");
+      for (var config :
+          Map.of(
+                  "share.auto.offset.reset", "earliest",
+                  "streams.assignor.name", "sticky",
+                  "streams.rack.aware.assignment.tags", "zone")
+              .entrySet()) {
+        var set = new AlterConfigOp(new ConfigEntry(config.getKey(), config.getValue()), OpType.SET);
+        assertRefused(
+            admin.incrementalAlterConfigs(Map.of(group, List.of(set))).all(),
+            config.getKey(),
+            "feature level 8");
+      }
     }
   }
 }
