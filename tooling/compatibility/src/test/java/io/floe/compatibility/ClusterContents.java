@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// commit  GROUP TOPIC-PARTITION OFFSET [METADATA]
 /// ```
 ///
-/// [SecurityContents] and [TransactionContents] add their own.
+/// [SecurityContents], [TransactionContents] and [ShareContents] add their own.
 final class ClusterContents {
   private static final String REPLICATION_FACTOR = "floe.replicas.wished";
   private static final Set<ConfigEntry.ConfigSource> EXPLICIT =

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -163,6 +164,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
       useLevelFour(kafka, "first.ledger");
       useLevelFive(kafka, "first.table");
       useLevelSix(kafka, "log.roll.ms", "1209600000", "leader");
+      useLevelEight(kafka, "first");
       create(kafka, "orders", 3, Map.of("segment.bytes", "4096", "max.message.bytes", "200000"));
       create(kafka, "trimmed", 2, Map.of("floe.segment.records", "10"));
       create(kafka, "payments", 1, Map.of("floe.segment.records", "3"));
@@ -199,6 +201,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
       useLevelFour(kafka, "second.ledger");
       useLevelFive(kafka, "second.table");
       useLevelSix(kafka, "message.max.bytes", "2000000", "follower");
+      useLevelEight(kafka, "second");
       deleteTopic(kafka, "deleted");
       deleteTopic(kafka, "recreated");
       create(kafka, "recreated", 1, Map.of());
@@ -280,6 +283,22 @@ final class ClusterFixtureWriter implements AutoCloseable {
     }
   }
 
+  private void useLevelEight(KafkaClients kafka, String run) throws Exception {
+    if (level < 8) {
+      return;
+    }
+    String queue = run + ".queue";
+    String deadLetters = "dlq." + queue;
+    String group = run + ".workers";
+    create(kafka, queue, 1, Map.of("remote.copy.lag.ms", "1000"));
+    create(kafka, deadLetters, 1, Map.of("errors.deadletterqueue.group.enable", "true"));
+    for (var config : new TreeMap<>(ShareContents.configs(deadLetters)).entrySet()) {
+      set(kafka, KafkaClients.group(group), config.getKey(), config.getValue());
+    }
+    produce(kafka, queue, 1, ShareContents.OUTCOMES.size(), "lz4");
+    contents.addAll(ShareContents.write(kafka, group, queue, deadLetters));
+  }
+
   /// Assigns replicas in each of the three ways that Kafka has.
   private void assignReplicas(KafkaClients kafka, String name) throws Exception {
     Map<String, String> configs = Map.of("retention.ms", "-1");
@@ -342,6 +361,9 @@ final class ClusterFixtureWriter implements AutoCloseable {
     }
     if (FeatureLevels.highest() >= 5) {
       settings.add("floe.compaction.check-interval=200ms");
+    }
+    if (FeatureLevels.highest() >= 8) {
+      settings.add("floe.groups.kafka.share.coordinator.state.topic.num.partitions=2");
     }
     if (level >= 6) {
       settings.add("floe.topic-defaults.log.retention.hours=720");

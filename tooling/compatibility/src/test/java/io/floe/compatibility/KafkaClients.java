@@ -13,6 +13,7 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
@@ -45,6 +46,23 @@ final class KafkaClients implements AutoCloseable {
     all.put("auto.offset.reset", "earliest");
     all.put("fetch.max.wait.ms", 50);
     return new KafkaConsumer<>(all, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+  }
+
+  /// A subscribed member of a share group, which acknowledges each record explicitly.
+  KafkaShareConsumer<byte[], byte[]> shareConsumer(String group, String topic) {
+    Map<String, Object> all =
+        with(
+            Map.of(
+                "group.id",
+                group,
+                "share.acknowledgement.mode",
+                "explicit",
+                "fetch.max.wait.ms",
+                50));
+    var consumer =
+        new KafkaShareConsumer<>(all, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    consumer.subscribe(List.of(topic));
+    return consumer;
   }
 
   /// Subscribes, and returns when the consumer has partitions.

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("full")
 final class StoredBackupTest {
   private static final List<String> INTERNAL_TOPICS =
-      List.of(TopicNames.GROUP_OFFSETS, TopicNames.TRANSACTION_STATE);
+      List.of(TopicNames.GROUP_OFFSETS, TopicNames.TRANSACTION_STATE, TopicNames.SHARE_GROUP_STATE);
 
   @TempDir private Path directory;
 

@@ -56,6 +56,8 @@ final class StoredClusterTest {
   private static final boolean IS_FULL = Boolean.getBoolean("floe.test.full");
   private static final String FIRST_RELEASE = "f4bb073f";
   private static final String LAST_RELEASE = "1afa5a52";
+  private static final String CHECKED_ELSEWHERE =
+      "(sequence|level|transactional|open|share|unfinished) .*";
   private static final String APPEND_TIME = "message.timestamp.type=LogAppendTime";
 
   @TempDir private Path directory;
@@ -208,6 +210,7 @@ final class StoredClusterTest {
       checkTimeIndex(kafka);
       checkReplicas(kafka, brokers.size());
       checkProducerState(kafka);
+      checkShareGroups(kafka);
       finalizeUpgrade(brokers.getFirst());
       expected.addAll(
           SecurityContents.write(kafka, expected.size(), FeatureLevel.HIGHEST.number()));
@@ -229,7 +232,7 @@ final class StoredClusterTest {
     unexpected.addAll(TransactionContents.read(kafka, expected));
     List<String> missing = new ArrayList<>();
     for (String line : expected) {
-      if (!unexpected.remove(line) && !line.matches("(sequence|level|transactional|open) .*")) {
+      if (!unexpected.remove(line) && !line.matches(CHECKED_ELSEWHERE)) {
         missing.add(line);
       }
     }
@@ -303,6 +306,14 @@ final class StoredClusterTest {
           ClusterContents.recordLine(
               partition, offset, SequencedProducer.TIMESTAMP, null, value, List.of()));
     }
+  }
+
+  /// Only a delivery shows a record's state, so this check can run only once.
+  private void checkShareGroups(KafkaClients kafka) throws Exception {
+    List<String> stored =
+        expected.stream().filter(line -> line.matches("(share|unfinished) .*")).toList();
+    assertThat(ShareContents.drain(kafka, stored)).containsExactlyInAnyOrderElementsOf(stored);
+    expected.removeAll(stored);
   }
 
   private void finalizeUpgrade(String broker) throws Exception {
