@@ -2,7 +2,9 @@
 //
 //	consume LIBRARY ADDRESS TOPIC PARTITION ISOLATION_LEVEL START
 //
-// START is an offset, or @ and a timestamp.
+// START is an offset, or @ and a timestamp. It also works a queue, as queue.go describes:
+//
+//	consume queue ADDRESS TOPIC GROUP COUNT
 package main
 
 import (
@@ -27,6 +29,10 @@ type request struct {
 }
 
 func main() {
+	if os.Args[1] == "queue" {
+		workQueue(os.Args[2], os.Args[3], os.Args[4], must(strconv.Atoi(os.Args[5])))
+		return
+	}
 	libraries := map[string]func(request){"franz-go": franzGo, "sarama": ibmSarama, "kafka-go": kafkaGo}
 	number, fromTime := strings.CutPrefix(os.Args[6], "@")
 	libraries[os.Args[1]](request{
