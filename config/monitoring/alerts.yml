@@ -162,6 +162,26 @@ groups:
           summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind on topic {{ $labels.topic }}, and falling further behind."
           runbook: docs/operating/alerts.md#floeconsumerlaggrowing
 
+      - alert: FloeQueueBlocked
+        expr: |
+          cluster:floe_doctor_findings:max{kind=~"DEAD_LETTERS_BLOCKED|SHARE_PARTITION_UNAVAILABLE"} > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Records of a share group cannot be delivered or dead-lettered ({{ $labels.kind }})."
+          runbook: docs/operating/alerts.md#floequeueblocked
+
+      - alert: FloeQueueStalled
+        expr: |
+          sum without (instance, pod) (floe_share_stalled_partitions) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Failing records have filled {{ $value }} partitions of topic {{ $labels.topic }} for group {{ $labels.group }}."
+          runbook: docs/operating/alerts.md#floequeuestalled
+
       - alert: FloeLongTransaction
         expr: |
           cluster:floe_doctor_partitions:max{kind="LONG_TRANSACTION"} > 0

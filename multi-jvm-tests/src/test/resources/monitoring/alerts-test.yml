@@ -343,6 +343,30 @@ tests:
         exp_samples:
           - {labels: '{alertname="FloeTieringBehind", cluster="a", kind="RESTORE_POINT_STALE"}', value: 1}
 
+  - name: a missing dead-letter topic stalls a queue whose leader moves
+    interval: 1m
+    input_series:
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n1"}'
+        values: 1x30
+      - series: 'floe_doctor_findings{job="floe", cluster="a", instance="n1", kind="DEAD_LETTERS_BLOCKED", severity="ERROR"}'
+        values: 1x8 stale
+      - series: 'floe_share_stalled_partitions{job="floe", cluster="a", instance="n1", group="g", topic="t"}'
+        values: 1x5 stale
+      - series: 'floe_share_stalled_partitions{job="floe", cluster="a", instance="n2", group="g", topic="t"}'
+        values: _x6 1x10
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="FloeQueueBlocked", cluster="a", kind="DEAD_LETTERS_BLOCKED"}', value: 1}
+      - expr: *firing
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{alertname="FloeQueueStalled", cluster="a", group="g", topic="t"}', value: 1}
+
   - name: disks that are full in 5 and in 8 hours
     interval: 1m
     input_series:

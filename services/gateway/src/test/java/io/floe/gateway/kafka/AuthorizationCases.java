@@ -38,10 +38,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Every request, report and tunnelled operation, with the least rights that it needs.
 ///
-/// The cases use the topic `t`, and the groups `g`, `consumers` and `streams`, which read it.
+/// The cases use the topic `t`, and the groups `g`, `consumers`, `streams` and `workers`, which read it.
 final class AuthorizationCases {
   static final Resource T = Resource.topic("t");
   static final Resource G = Resource.group("g");
+  static final Resource WORKERS = Resource.group(ShareBodies.WORKERS);
   static final Resource CLUSTER = Resource.CLUSTER;
 
   /// A right, and the error without it.
@@ -254,6 +255,10 @@ final class AuthorizationCases {
         node.commit("t", fresh);
         add(GroupBodies.deleteGroup(fresh), need(DELETE, Resource.group(fresh)));
       }
+      case DELETE_SHARE_GROUP_OFFSETS -> {
+        ShareBodies.start(node.admin, fresh, "t", 0);
+        add(ShareBodies.delete(fresh), need(DELETE, Resource.group(fresh)), need(READ, T));
+      }
       case LIST_GROUPS -> add(GroupBodies.request(api, version, id));
       default -> add(GroupBodies.request(api, version, id), groupNeeds());
     }
@@ -275,6 +280,15 @@ final class AuthorizationCases {
           new Need[] {need(DESCRIBE, Resource.group("consumers")), need(DESCRIBE, T)};
       case STREAMS_GROUP_DESCRIBE ->
           new Need[] {need(DESCRIBE, Resource.group("streams")), need(DESCRIBE, T)};
+      case SHARE_GROUP_HEARTBEAT ->
+          new Need[] {need(READ, Resource.group("share-" + version)), need(DESCRIBE, T)};
+      case SHARE_GROUP_DESCRIBE, DESCRIBE_SHARE_GROUP_OFFSETS ->
+          new Need[] {need(DESCRIBE, WORKERS), need(DESCRIBE, T)};
+      case SHARE_FETCH -> new Need[] {need(READ, WORKERS), need(READ, T)};
+      // Its topics count only in a session, which ShareRequestsTest has.
+      case SHARE_ACKNOWLEDGE -> new Need[] {need(READ, WORKERS)};
+      case ALTER_SHARE_GROUP_OFFSETS ->
+          new Need[] {need(READ, Resource.group("reset-" + version)), need(READ, T)};
       default -> throw new AssertionError(api + " is served and has no authorization case");
     };
   }

@@ -56,6 +56,7 @@ final class AuthorizationMatrixTest {
         1,
         GroupBodies.consumerHeartbeat(1, "consumers"));
     send(node.admin, ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, GroupBodies.streamsHeartbeat("streams"));
+    ShareBodies.join(node.admin);
     return node;
   }
 

@@ -78,7 +78,7 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -87,7 +87,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.ShareGroupHeartbeatRequest;
+import org.apache.kafka.common.requests.ReadShareGroupStateRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -309,7 +309,7 @@ final class AuthorizationTest {
   void aRequestWithoutARuleIsDenied() {
     Access allowingAll = AuthorizingGateway.proxy(Access.class, (_, _, _) -> true);
     AbstractRequest unserved =
-        new ShareGroupHeartbeatRequest.Builder(new ShareGroupHeartbeatRequestData()).build();
+        new ReadShareGroupStateRequest.Builder(new ReadShareGroupStateRequestData()).build();
     Rights rights = Rights.of(allowingAll, Caller.ANONYMOUS, unserved);
 
     assertThat(rights.denial()).hasMessageContaining("no authorization rule");

@@ -57,6 +57,8 @@ final class AuthorizingGateway implements AutoCloseable {
   private static final String LONG_SESSIONS =
       """
       kafka.group.consumer { max.session.timeout.ms = 3600000, session.timeout.ms = 3600000 }
+      kafka.group.share { max.session.timeout.ms = 3600000, session.timeout.ms = 3600000 }
+      kafka.group.share.assignment.interval.ms = 0
       kafka.group.streams { max.session.timeout.ms = 3600000, session.timeout.ms = 3600000 }
       """;
 

@@ -19,7 +19,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
-import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -60,6 +60,7 @@ final class EveryVersionTest {
       client.call(
           ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, GroupBodies.consumerHeartbeat(1, "consumers"));
       client.call(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, GroupBodies.streamsHeartbeat("streams"));
+      ShareBodies.join(client);
     }
   }
 
@@ -174,6 +175,12 @@ final class EveryVersionTest {
       case DELETE_GROUPS -> {
         commit(fresh);
         yield GroupBodies.deleteGroup(fresh);
+      }
+      case DELETE_SHARE_GROUP_OFFSETS -> {
+        try (RawClient client = new RawClient(fixture.port())) {
+          ShareBodies.start(client, fresh, "t", 0);
+        }
+        yield ShareBodies.delete(fresh);
       }
       default -> GroupBodies.request(api, version, id);
     };
@@ -303,7 +310,7 @@ final class EveryVersionTest {
               ApiKeys.JOIN_GROUP.id,
               ApiKeys.CONSUMER_GROUP_HEARTBEAT.id,
               ApiKeys.API_VERSIONS.id)
-          .doesNotContain(ApiKeys.SHARE_GROUP_HEARTBEAT.id, ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS.id);
+          .doesNotContain(ApiKeys.READ_SHARE_GROUP_STATE.id, ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS.id);
 
       // librdkafka stops compressing otherwise (KAFKA-18659).
       assertThat(data.apiKeys().find(ApiKeys.PRODUCE.id).minVersion()).isZero();
@@ -344,7 +351,7 @@ final class EveryVersionTest {
   void refusesApisThatAreNotServedWithAClearError() throws Exception {
     try (RawClient client = new RawClient(fixture.port())) {
       client.send(
-          ApiKeys.SHARE_GROUP_HEARTBEAT, 1, new ShareGroupHeartbeatRequestData().setGroupId("g"));
+          ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, 0, new GetTelemetrySubscriptionsRequestData());
       assertThat(client.receive().errorCounts()).containsKey(Errors.UNSUPPORTED_VERSION);
       // And the connection goes on.
       client.call(ApiKeys.METADATA, 12, Requests.metadata("t"));

@@ -38,6 +38,7 @@ final class GroupBodies {
       case JOIN_GROUP -> Set.of(Errors.NONE, Errors.MEMBER_ID_REQUIRED);
       case SYNC_GROUP, HEARTBEAT -> Set.of(Errors.UNKNOWN_MEMBER_ID);
       case LEAVE_GROUP -> Set.of(Errors.NONE, Errors.UNKNOWN_MEMBER_ID);
+      case SHARE_ACKNOWLEDGE -> Set.of(Errors.SHARE_SESSION_NOT_FOUND);
       default -> Set.of(Errors.NONE);
     };
   }
@@ -60,6 +61,12 @@ final class GroupBodies {
       case STREAMS_GROUP_HEARTBEAT -> streamsHeartbeat("streams-" + version);
       case STREAMS_GROUP_DESCRIBE ->
           new StreamsGroupDescribeRequestData().setGroupIds(List.of("streams"));
+      case SHARE_GROUP_HEARTBEAT -> ShareBodies.heartbeat("share-" + version);
+      case SHARE_GROUP_DESCRIBE -> ShareBodies.describe(ShareBodies.WORKERS);
+      case SHARE_FETCH -> ShareBodies.fetch(ShareBodies.WORKERS, "member-" + version, 0, id);
+      case SHARE_ACKNOWLEDGE -> ShareBodies.acknowledge(ShareBodies.WORKERS, MEMBER, 1, id);
+      case DESCRIBE_SHARE_GROUP_OFFSETS -> ShareBodies.offsets(ShareBodies.WORKERS);
+      case ALTER_SHARE_GROUP_OFFSETS -> ShareBodies.alter("reset-" + version, "t", 1);
       default -> throw new AssertionError(api + " is advertised and has no round-trip test");
     };
   }
@@ -90,6 +97,14 @@ final class GroupBodies {
       case STREAMS_GROUP_HEARTBEAT -> streamsHeartbeat("");
       case STREAMS_GROUP_DESCRIBE ->
           new StreamsGroupDescribeRequestData().setGroupIds(List.of("none"));
+      case SHARE_GROUP_HEARTBEAT -> ShareBodies.heartbeat("");
+      case SHARE_GROUP_DESCRIBE -> ShareBodies.describe("none");
+      case SHARE_FETCH -> ShareBodies.fetch(ShareBodies.WORKERS, "lost", 0, Uuid.randomUuid());
+      case SHARE_ACKNOWLEDGE -> ShareBodies.acknowledge("none", MEMBER, 0, Uuid.randomUuid());
+      // As in Kafka, a group that does not exist has no offsets.
+      case DESCRIBE_SHARE_GROUP_OFFSETS -> null;
+      case ALTER_SHARE_GROUP_OFFSETS -> ShareBodies.alter("none", "none", 0);
+      case DELETE_SHARE_GROUP_OFFSETS -> ShareBodies.delete("none");
       default -> throw new AssertionError(api + " is advertised and has no round-trip test");
     };
   }

@@ -165,11 +165,11 @@ final class RequestRules {
           member(r.data().groupId(), GroupTopics.subscribed(r.data().subscribedTopicNames()));
       case StreamsGroupHeartbeatRequest r -> member(r.data().groupId(), GroupTopics.of(r.data()));
 
-      // Share groups. A session checks the topics at each step.
+      // Share groups
       case ShareGroupHeartbeatRequest r ->
           member(r.data().groupId(), GroupTopics.subscribed(r.data().subscribedTopicNames()));
-      case ShareFetchRequest r -> needs(onShareGroup(r.data().groupId()));
-      case ShareAcknowledgeRequest r -> needs(onShareGroup(r.data().groupId()));
+      case ShareFetchRequest r -> needs(onShareGroup(r.data().groupId())).eachTopic(topic(READ));
+      case ShareAcknowledgeRequest r -> needs(onShareGroup(r.data().groupId())).eachTopic(topic(READ));
       case ShareGroupDescribeRequest _, DescribeShareGroupOffsetsRequest _ ->
           OPEN.eachGroup(group(DESCRIBE)).eachTopic(topic(DESCRIBE));
       case AlterShareGroupOffsetsRequest r ->

@@ -1,5 +1,7 @@
 package io.floe.gateway.kafka.share;
 
+import java.util.HashMap;
+import io.floe.model.metadata.TopicRecord;
 import io.floe.actors.log.LogService;
 import io.floe.api.log.Log;
 import io.floe.api.security.Quotas;
@@ -106,7 +108,7 @@ public final class ShareFetchRequests {
     }
     boolean isFinal = epoch == ShareRequestMetadata.FINAL_EPOCH;
     List<PartitionId> partitions = isFinal ? List.of() : sessions.update(open, added, forgotten);
-    var acknowledged = acknowledge(open.session(), batches, request.isRenewAck(), isFinal);
+    var acknowledged = acknowledge(call, open.session(), batches, request.isRenewAck(), isFinal);
     List<PartitionId> named = epoch == ShareRequestMetadata.INITIAL_EPOCH ? partitions : List.of();
     call.inTurn(() -> fetch(call, open.session(), partitions, named, acknowledged));
   }
@@ -144,6 +146,11 @@ public final class ShareFetchRequests {
     }
   }
 
+  private boolean isDenied(Call<?> call, PartitionId id) {
+    TopicRecord topic = log.metadata().topic(id.topic());
+    return topic != null && !call.rights().mayUseTopic(topic.name());
+  }
+
   private long waitMillis(Call<ShareFetchRequest> call) {
     return Math.min(call.request().maxWait(), settings.fetchWaitMax().toMillis());
   }
@@ -160,16 +167,25 @@ public final class ShareFetchRequests {
     Quotas quotas = call.exchange().session().listener().security().quotas();
     double rate = Math.ceil(quotas.rate(call.caller(), QuotaKind.FETCH_BYTES));
     int limit = (int) Math.min(Math.min(settings.fetchBytesMax(), RESPONSE_BYTES_MAX), rate);
+    Map<PartitionId, Throwable> failures = new HashMap<>();
+    List<PartitionId> permitted = new ArrayList<>();
+    for (PartitionId id : partitions) {
+      if (isDenied(call, id)) {
+        failures.put(id, Errors.TOPIC_AUTHORIZATION_FAILED.exception());
+      } else {
+        permitted.add(id);
+      }
+    }
     BudgetedSession budgeted = new BudgetedSession(session, memory);
     ShareFetch fetch =
         ShareFetch.start(
             budgeted,
             new ShareFetch.Request(
-                partitions,
-                isThrottled || partitions.isEmpty() ? 0 : request.maxRecords(),
+                permitted,
+                isThrottled || permitted.isEmpty() ? 0 : request.maxRecords(),
                 request.shareAcquireMode() == BATCH_OPTIMIZED,
                 Math.min(request.maxBytes(), limit),
-                waitMillis(call),
+                failures.isEmpty() ? waitMillis(call) : 0,
                 true),
             timer);
     waiting.add(fetch);
@@ -187,9 +203,10 @@ public final class ShareFetchRequests {
             return;
           }
           call.charge(QuotaKind.FETCH_BYTES, fetched.sizeBytes());
+          failures.putAll(fetched.failures());
           call.answer(
               new ShareResponses(log, call.listener())
-                  .fetch(named, fetched, acknowledged.join(), session.lockMillis()),
+                  .fetch(named, new ShareFetch.Result(fetched.records(), failures), acknowledged.join(), session.lockMillis()),
               budgeted::release);
         });
   }
@@ -217,8 +234,7 @@ public final class ShareFetchRequests {
     ShareSession session =
         sessions.begin(call, request.groupId(), request.memberId(), epoch).session();
     call.answerWhen(
-        acknowledge(
-            session, batches, request.isRenewAck(), epoch == ShareRequestMetadata.FINAL_EPOCH),
+        acknowledge(call, session, batches, request.isRenewAck(), epoch == ShareRequestMetadata.FINAL_EPOCH),
         outcomes ->
             new ShareResponses(log, call.listener()).acknowledge(outcomes, session.lockMillis()));
   }
@@ -226,7 +242,8 @@ public final class ShareFetchRequests {
   /// Applies each partition's acknowledgements now, and then closes the session if it ends.
   ///
   /// @return each partition's failure, if any; never fails
-  private static CompletableFuture<Map<PartitionId, Optional<Throwable>>> acknowledge(
+  private CompletableFuture<Map<PartitionId, Optional<Throwable>>> acknowledge(
+      Call<?> call,
       ShareSession session,
       Map<PartitionId, Consumer<Acknowledgements>> batches,
       boolean mayRenew,
@@ -239,6 +256,9 @@ public final class ShareFetchRequests {
                 CompletableFuture.completedFuture(new Acknowledgements(mayRenew))
                     .thenCompose(
                         all -> {
+                          if (isDenied(call, id)) {
+                            throw Errors.TOPIC_AUTHORIZATION_FAILED.exception();
+                          }
                           collect.accept(all);
                           return session.acknowledge(id, all.ranges());
                         })

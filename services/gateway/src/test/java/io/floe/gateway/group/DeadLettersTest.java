@@ -1,0 +1,156 @@
+package io.floe.gateway.group;
+
+import java.util.ArrayList;
+import java.nio.ByteBuffer;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.floe.api.share.ShareFetch;
+import io.floe.api.share.ShareSession;
+import io.floe.model.share.ShareStatus;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.List;
+import java.util.Map;
+import static io.floe.model.share.Acknowledgement.Type.RELEASE;
+import static io.floe.model.share.Acknowledgement.Type.REJECT;
+import static io.floe.gateway.group.QueueNode.soon;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import io.floe.model.batch.RecordHeader;
+import io.floe.model.share.RecordState;
+
+/// What reaches a dead-letter topic, and what happens while nothing can.
+final class DeadLettersTest {
+  private static final String TOPIC = "errors.deadletterqueue.topic.name";
+  private static final String COPY = "errors.deadletterqueue.copy.record.enable";
+  private static final Map<String, String> ENABLED = Map.of(QueueNode.DEAD_LETTER_ENABLE, "true");
+
+  /// Each letter as its key, its value and its headers.
+  private static List<String> letters(QueueNode node, String topic) {
+    List<String> letters = new ArrayList<>();
+    for (ByteBuffer batch : node.log.memory(topic, 0).stored()) {
+      for (Record record : MemoryRecords.readableRecords(batch).records()) {
+        StringBuilder text = new StringBuilder(text(record.key()) + "=" + text(record.value()));
+        for (Header header : record.headers()) {
+          text.append(' ').append(header.key().replace("__dlq.errors.", ""));
+          text.append(':').append(new String(header.value(), UTF_8));
+        }
+        letters.add(text.toString());
+      }
+    }
+    return letters;
+  }
+
+  private static String text(ByteBuffer bytes) {
+    return bytes == null ? "null" : UTF_8.decode(bytes).toString();
+  }
+
+  private static void awaitFinished(QueueNode node, long endOffset) {
+    soon().until(() -> node.status().records().startOffset() == endOffset);
+  }
+
+  private static ShareSession rejectAll(QueueNode node, int count) {
+    ShareSession worker = node.open("a");
+    assertThat(node.acquire(worker, count)).containsExactly("0-" + (count - 1) + "x1");
+    node.acknowledge(worker, 0, count - 1, REJECT);
+    return worker;
+  }
+
+  @Test
+  void aCopyKeepsItsHeadersAndOneThatIsTooLargeBecomesHeadersOnly() {
+    try (QueueNode node =
+        new QueueNode("", TOPIC, "dlq.t", COPY, "true", "share.delivery.count.limit", "2")) {
+      node.log.create("dlq.t", 1, Map.of(QueueNode.DEAD_LETTER_ENABLE, "true", "max.message.bytes", "700"));
+      node.records.fillOne("a", "small", List.of(new RecordHeader("trace", UTF_8.encode("7"))));
+      node.records.fillOne("b", "x".repeat(600), List.of());
+      node.records.fillOne("c", "y".repeat(200), List.of());
+      node.records.fillOne("d", "failing", List.of());
+      ShareSession worker = rejectAll(node, 3);
+      for (int delivery = 1; delivery <= 2; delivery++) {
+        assertThat(node.acquire(worker, 1)).containsExactly("3-3x" + delivery);
+        node.acknowledge(worker, 3, 3, RELEASE);
+      }
+      awaitFinished(node, 4);
+
+      String rejected = "group:g delivery.count:1 message:Offset rejected by client.";
+      assertThat(letters(node, "dlq.t"))
+          .containsExactly(
+              "a=small trace:7 topic:t partition:0 offset:0 " + rejected,
+              "null=null topic:t partition:0 offset:1 " + rejected,
+              "c=" + "y".repeat(200) + " topic:t partition:0 offset:2 " + rejected,
+              "d=failing topic:t partition:0 offset:3 group:g delivery.count:2"
+                  + " message:Offset delivery count exceeded the threshold.");
+      assertThat(node.log.openSlices()).isZero();
+    }
+  }
+
+  @Test
+  void aRecordWaitsForAMissingTopicAndBlocksItsKeyAcrossAFailover() {
+    try (QueueNode node = new QueueNode("", TOPIC, "dlq.t", "floe.share.order", "key")) {
+      node.records.fillOne("k", "poison", List.of());
+      node.records.fillOne("k", "next", List.of());
+      rejectAll(node, 1);
+      soon().until(() -> node.status().problem() != null);
+      assertThat(node.status().problem()).isEqualTo("the dead-letter topic dlq.t does not exist");
+
+      node.records.newEpoch();
+      ShareFetch waiting = node.start(node.open("b"), 9, 30_000);
+      soon().ignoreExceptions().until(() -> node.status().problem() != null);
+      assertThat(node.status().records().blockers())
+          .singleElement()
+          .extracting(ShareStatus.Blocker::state)
+          .isEqualTo(RecordState.ARCHIVING);
+
+      node.log.create("dlq.t", 1, ENABLED);
+      assertThat(node.ranges(waiting)).containsExactly("1-1x1");
+      assertThat(letters(node, "dlq.t")).singleElement().asString().startsWith("null=null topic:t");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "dlq.t, retention.ms, 1000, lacks errors.deadletterqueue.group.enable=true",
+    "dlq.t, floe.durability, written, could lose a dead letter",
+    "dlq.t, cleanup.policy, compact, did not confirm the append",
+    "other, retention.ms, 2000, does not start with 'dlq.'"
+  })
+  void anUnfitTopicGetsNothingUntilTheGroupGivesUpDeadLetters(
+      String topic, String config, String value, String problem) {
+    try (QueueNode node = new QueueNode("", TOPIC, topic)) {
+      String isEnabled = String.valueOf(!problem.startsWith("lacks"));
+      node.log.create(topic, 1, Map.of(QueueNode.DEAD_LETTER_ENABLE, isEnabled, config, value));
+      node.records.fill(1, 1);
+      rejectAll(node, 1);
+      soon().until(() -> node.status().problem() != null);
+      assertThat(node.status().problem()).contains(problem);
+      assertThat(node.status().records().archiving()).isOne();
+
+      node.configure(TOPIC, null);
+      awaitFinished(node, 1);
+      assertThat(letters(node, topic)).isEmpty();
+    }
+  }
+
+  @Test
+  void aMissingTopicIsCreatedIfTheNodeIsToldTo() {
+    try (QueueNode node =
+        new QueueNode("kafka.errors.deadletterqueue.auto.create.topics.enable = true", TOPIC, "dlq.t")) {
+      node.records.fill(2, 2);
+      rejectAll(node, 2);
+      awaitFinished(node, 2);
+      assertThat(letters(node, "dlq.t")).hasSize(2);
+    }
+  }
+
+  @Test
+  void recordsOfTheDeadLetterTopicItselfGetNoDeadLetter() {
+    try (QueueNode node =
+        new QueueNode("kafka.errors.deadletterqueue.topic.name.prefix = t", TOPIC, "t")) {
+      node.records.fill(1, 1);
+      rejectAll(node, 1);
+      assertThat(node.status().records().startOffset()).isOne();
+    }
+  }
+}
