@@ -174,7 +174,7 @@ groups:
 
       - alert: FloeQueueStalled
         expr: |
-          sum without (instance, pod) (floe_share_stalled_partitions) > 0
+          sum by (cluster, namespace, job, group, topic) (floe_share_stalled_partitions) > 0
         for: 10m
         labels:
           severity: warning

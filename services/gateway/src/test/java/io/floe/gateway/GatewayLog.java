@@ -1,5 +1,6 @@
 package io.floe.gateway;
 
+import io.floe.api.health.Findings;
 import io.floe.api.admin.Admin;
 import io.floe.api.transaction.Transactions;
 import io.floe.model.metadata.FeatureLevel;
@@ -13,10 +14,17 @@ public final class GatewayLog extends MemoryLog {
   /// Steers what [#transactions()] answers.
   public final ScriptedTransactions transactions = new ScriptedTransactions(this);
 
+  private final Findings findings = new Findings();
+
   public GatewayLog() {}
 
   public GatewayLog(FeatureLevel level) {
     super(level);
+  }
+
+  @Override
+  public Findings findings() {
+    return findings;
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.floe.gateway.group;
 
+import org.junit.jupiter.api.Tag;
+import io.floe.api.health.Findings;
 import java.util.ArrayList;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -106,6 +108,24 @@ final class DeadLettersTest {
       node.log.create("dlq.t", 1, ENABLED);
       assertThat(node.ranges(waiting)).containsExactly("1-1x1");
       assertThat(letters(node, "dlq.t")).singleElement().asString().startsWith("null=null topic:t");
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void aLastingProblemIsAFindingUntilItEnds() {
+    try (QueueNode node = new QueueNode("", TOPIC, "dlq.t")) {
+      Findings findings = node.log.findings();
+      node.records.fill(1, 1);
+      rejectAll(node, 1);
+      soon().until(() -> !findings.collect().isEmpty());
+      assertThat(findings.collect().getFirst().kind()).isEqualTo("DEAD_LETTERS_BLOCKED");
+      assertThat(findings.collect().getFirst().what())
+          .isEqualTo(
+              "share group 'g' cannot write the dead letters of topic t, because the dead-letter"
+                  + " topic dlq.t does not exist");
+      node.log.create("dlq.t", 1, ENABLED);
+      soon().until(() -> findings.collect().isEmpty());
     }
   }
 

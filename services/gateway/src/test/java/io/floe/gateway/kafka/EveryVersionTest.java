@@ -48,8 +48,6 @@ final class EveryVersionTest {
     fixture = GatewayFixture.start();
     id = Topology.uuid(fixture.log.create("t", 1, Map.of()).id());
     fixture.groups.ensureTopic().get(60, TimeUnit.SECONDS);
-    // A second node that leads nothing: answers about it must fit every version as well.
-    fixture.log.register(new NodeId(8), "other.example", 9093);
     try (RawClient client = new RawClient(fixture.port())) {
       client.call(
           ApiKeys.PRODUCE, 13, Requests.produce("t", id, -1, RawClient.batch("a", "b", "c")));
@@ -62,6 +60,8 @@ final class EveryVersionTest {
       client.call(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, GroupBodies.streamsHeartbeat("streams"));
       ShareBodies.join(client);
     }
+    // A second node that leads nothing: answers about it must fit every version as well.
+    fixture.log.register(new NodeId(8), "other.example", 9093);
   }
 
   /// The coordinator follows the metadata in its own time.

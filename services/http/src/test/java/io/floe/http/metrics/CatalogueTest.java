@@ -1,5 +1,10 @@
 package io.floe.http.metrics;
 
+import io.floe.api.Caller;
+import io.floe.api.group.GroupHeartbeat;
+import io.floe.api.share.ShareGroups;
+import io.floe.api.share.ShareSession;
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.metrics.Metric;
@@ -57,6 +62,15 @@ class CatalogueTest {
       Traffic.read(consumer, 2);
       consumer.commitSync();
     }
+    ShareGroups shares = cluster.node(1).groups().shareGroups();
+    GroupHeartbeat join = GroupHeartbeat.join("metrics-queue", "m", List.of("metrics-all"), 0);
+    Eventually.holds(
+        () ->
+            assertThat(shares.heartbeat(Caller.NODE, join))
+                .succeedsWithin(Duration.ofSeconds(20))
+                .matches(member -> !member.assignment().isEmpty()));
+    ShareSession worker = shares.open(Caller.NODE, "metrics-queue", "m");
+    worker.await(traffic.partition(0), () -> {}).close();
 
     Eventually.holds(
         () -> {
@@ -67,6 +81,7 @@ class CatalogueTest {
               .filteredOn(metric -> !scrape.has(metric))
               .containsExactly(Metric.CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS);
         });
+    worker.close();
     Scrape node = Scrape.of(cluster.client(1));
     assertThat(node.sum(Metric.FEATURE_LEVEL)).isEqualTo(FeatureLevel.HIGHEST.number());
     assertThat(node.sum(Metric.DISK_FREE_BYTES))
