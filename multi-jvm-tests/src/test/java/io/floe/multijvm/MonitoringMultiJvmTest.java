@@ -1,5 +1,6 @@
 package io.floe.multijvm;
 
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import static io.floe.multijvm.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -146,12 +147,19 @@ final class MonitoringMultiJvmTest {
                     "auto.commit.interval.ms",
                     500),
                 new StringDeserializer(),
+                new StringDeserializer());
+        var worker =
+            new KafkaShareConsumer<>(
+                Map.of("bootstrap.servers", bootstrap, "group.id", "workers"),
+                new StringDeserializer(),
                 new StringDeserializer())) {
       consumer.subscribe(List.of("orders"));
+      worker.subscribe(List.of("orders"));
       eventually(
           () -> {
             producer.send(new ProducerRecord<>("orders", "key", "x".repeat(2_000))).get();
             consumer.poll(Duration.ofMillis(100));
+            worker.poll(Duration.ofMillis(100));
             while (!withoutData.isEmpty() && hasData(prometheus, withoutData.getFirst())) {
               withoutData.removeFirst();
             }

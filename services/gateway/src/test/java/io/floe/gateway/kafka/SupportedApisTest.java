@@ -19,7 +19,8 @@ final class SupportedApisTest {
       """;
 
   private static final String ADDED_SINCE =
-      "24:0-3 25:0-4 26:0-5 27:1-2 28:0-5 61:0-0 65:0-0 66:0-2 51:0-0";
+      "24:0-3 25:0-4 26:0-5 27:1-2 28:0-5 61:0-0 65:0-0 66:0-2 51:0-0"
+          + " 76:1-1 77:1-1 78:1-2 79:1-2 90:0-1 91:0-0 92:0-0";
 
   @Test
   void advertisesExactlyTheReleasedAndAddedVersions() throws Exception {
