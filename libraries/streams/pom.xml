@@ -34,6 +34,7 @@
     <!-- The tests run each stage in the process, and again over the native listener. -->
     <dependency><groupId>io.floe</groupId><artifactId>floe-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-test-support</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-test-cluster</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.reactivestreams</groupId><artifactId>reactive-streams-tck</artifactId><scope>test</scope></dependency>
     <!-- The partitioner is checked against Kafka's own. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>

@@ -57,7 +57,7 @@ final class Connections implements AutoCloseable {
     return () -> connection.cancel(correlation[0]);
   }
 
-  private static CompletableFuture<Reply> closed(HostPort address) {
+  static CompletableFuture<Reply> closed(HostPort address) {
     return CompletableFuture.failedFuture(
         new ConnectionLostException(address + ": the client is closed, or out of sockets", false));
   }

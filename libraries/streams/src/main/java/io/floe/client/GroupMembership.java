@@ -2,6 +2,7 @@ package io.floe.client;
 
 import io.floe.api.group.GroupError;
 import io.floe.api.group.GroupException;
+import io.floe.api.group.GroupHeartbeat;
 import io.floe.api.group.GroupMember;
 import io.floe.api.group.GroupPartition;
 import io.floe.api.group.Membership;
@@ -13,11 +14,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +55,7 @@ final class GroupMembership {
 
   private final Object lock;
   private final LogClient log;
+  private final Function<GroupHeartbeat, CompletionStage<Membership>> coordinator;
   private final GroupOptions options;
   private final Subscription.@Nullable Topics subscription;
   private final @Nullable MemberCore core;
@@ -67,11 +72,13 @@ final class GroupMembership {
   GroupMembership(
       Object lock,
       LogClient log,
+      Function<GroupHeartbeat, CompletionStage<Membership>> coordinator,
       GroupOptions options,
       Subscription.@Nullable Topics subscription,
       Listener listener) {
     this.lock = lock;
     this.log = log;
+    this.coordinator = coordinator;
     this.options = options;
     this.subscription = subscription;
     this.listener = listener;
@@ -79,6 +86,11 @@ final class GroupMembership {
         subscription == null
             ? null
             : new MemberCore(options, UUID.randomUUID().toString(), new TreeSet<>());
+  }
+
+  /// Only a member with a subscription has one.
+  String memberId() {
+    return Objects.requireNonNull(core).memberId();
   }
 
   /// Completes when the member has left.
@@ -180,7 +192,7 @@ final class GroupMembership {
   void execute(List<MemberCore.Effect> effects) {
     for (MemberCore.Effect effect : effects) {
       if (effect instanceof MemberCore.Send send) {
-        log.groups().heartbeat(LogClient.CALLER, send.heartbeat()).whenComplete(this::onResponse);
+        coordinator.apply(send.heartbeat()).whenComplete(this::onResponse);
       } else if (effect instanceof MemberCore.HeartbeatAfter after) {
         heartbeatAfter(after.millis());
       } else if (effect instanceof MemberCore.Assign assign) {

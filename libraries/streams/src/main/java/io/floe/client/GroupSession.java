@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: any thread. The parts share one lock, since a commit must see ownership and the
 /// member epoch together. The only foreign code called under it is the stage's callback, which just
 /// enqueues a message.
-final class GroupSession {
+final class GroupSession implements StageControl.Member {
   /// What the stage's callback receives.
   sealed interface Event {}
 
@@ -66,7 +66,14 @@ final class GroupSession {
       @Nullable OffsetsOnAssign applicationOffsets) {
     this.log = log;
     this.options = options;
-    this.membership = new GroupMembership(lock, log, options, subscription, new Changes());
+    this.membership =
+        new GroupMembership(
+            lock,
+            log,
+            beat -> log.groups().heartbeat(LogClient.CALLER, beat),
+            options,
+            subscription,
+            new Changes());
     this.commits = new CommitQueue(lock, log, options, membership, this::leaveIfDone);
     this.offsets =
         new OffsetResolver(
@@ -132,8 +139,8 @@ final class GroupSession {
     var unused = committed.whenComplete((done, failure) -> membership.released(names));
   }
 
-  /// Disables the stop timeout: the caller will call [#shutdown()] when the stream has finished.
-  void draining() {
+  @Override
+  public void draining() {
     synchronized (lock) {
       isDraining = true;
     }
@@ -161,12 +168,14 @@ final class GroupSession {
     }
   }
 
-  void shutdownAfterStopTimeout() {
+  @Override
+  public void shutdownAfterStopTimeout() {
     ClientThreads.runAfter(options.stopTimeout(), this::shutdown);
   }
 
   /// Leaves the group after the pending commits.
-  void shutdown() {
+  @Override
+  public void shutdown() {
     synchronized (lock) {
       if (isShutdown) {
         return;

@@ -2,7 +2,9 @@ package io.floe.client;
 
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
+import io.floe.api.group.GroupHeartbeat;
 import io.floe.api.group.Groups;
+import io.floe.api.group.Membership;
 import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.IsolatedPartition;
@@ -259,18 +261,26 @@ final class InNodeLog implements LogClient {
     }
     synchronized (reader) {
       if (others == null) {
-        connections =
-            new Connections(
-                RemoteSettings.defaults("node " + log.nodeId()).asMember(node.clusterTls()),
-                clusterId());
         others =
             new RemoteCalls(
-                connections,
+                connections(),
                 this::writer,
                 partition -> log.metadata().partition(partition) != null,
                 () -> {});
       }
       return others;
+    }
+  }
+
+  private Connections connections() {
+    synchronized (reader) {
+      if (connections == null) {
+        connections =
+            new Connections(
+                RemoteSettings.defaults("node " + log.nodeId()).asMember(node.clusterTls()),
+                clusterId());
+      }
+      return connections;
     }
   }
 
@@ -291,6 +301,20 @@ final class InNodeLog implements LogClient {
   @Override
   public Groups groups() {
     return node.groups();
+  }
+
+  @Override
+  public CompletionStage<Membership> shareHeartbeat(GroupHeartbeat heartbeat) {
+    return node.groups().shareGroups().heartbeat(CALLER, heartbeat);
+  }
+
+  @Override
+  public @Nullable ShareLeader shareLeader(PartitionId id) {
+    if (log.partition(CALLER, id) != null) {
+      return new ShareLeader.Local(node);
+    }
+    HostPort writer = writer(id);
+    return writer == null ? null : new ShareLeader.Remote(connections(), writer);
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.floe.client;
 
 import io.floe.api.Caller;
+import io.floe.api.group.GroupHeartbeat;
 import io.floe.api.group.Groups;
+import io.floe.api.group.Membership;
 import io.floe.model.PartitionId;
 import io.floe.model.transaction.Isolation;
 import io.floe.model.transaction.ProducerIdentity;
@@ -72,6 +74,15 @@ sealed interface LogClient extends AutoCloseable permits InNodeLog, RemoteLog {
 
   /// The cluster's consumer groups.
   Groups groups();
+
+  /// A heartbeat to a share group. Errors: as `Groups.heartbeat`.
+  CompletionStage<Membership> shareHeartbeat(GroupHeartbeat heartbeat);
+
+  /// Where a partition's records are acquired; null while it has no reachable leader.
+  @Nullable ShareLeader shareLeader(PartitionId id);
+
+  /// Reports that a request did not reach the node of [#shareLeader].
+  default void misrouted() {}
 
   /// Fences the id's earlier producers. Errors: the stage fails with `TransactionException` or
   /// `ClientSecurityException`.

@@ -1,6 +1,8 @@
 package io.floe.client;
 
 import io.floe.actors.node.HostPort;
+import io.floe.api.group.GroupError;
+import io.floe.api.share.ShareError;
 import io.floe.api.wire.Frame;
 import io.floe.api.wire.FrameWriter;
 import io.floe.api.wire.Reply;
@@ -17,8 +19,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -63,6 +67,7 @@ final class NodeConnection {
   private final SocketChannel channel;
   private final LinkedBlockingQueue<Outgoing> outgoing = new LinkedBlockingQueue<>();
   private final Map<Integer, Waiting> waiting = new HashMap<>();
+  private final Set<Consumer<String>> retainers = new HashSet<>();
   private int lastCorrelation;
   private boolean isOpen;
   private @Nullable String endCause;
@@ -138,6 +143,22 @@ final class NodeConnection {
       if (waiting.remove(correlation) != null && endCause == null) {
         outgoing.add(new Outgoing(correlation, new Request.Cancel()));
       }
+    }
+  }
+
+  /// Keeps the connection open while it is idle, because the node holds state for it.
+  ///
+  /// @param onEnd receives the cause when the connection ends later, after its requests have failed
+  void retain(Consumer<String> onEnd) {
+    synchronized (waiting) {
+      retainers.add(onEnd);
+    }
+  }
+
+  /// Undoes [#retain].
+  void release(Consumer<String> onEnd) {
+    synchronized (waiting) {
+      retainers.remove(onEnd);
     }
   }
 
@@ -255,6 +276,8 @@ final class NodeConnection {
           received(new ReplyCodec.Received(next.correlation(), new Reply.Pong()));
         } else if (!hasTransactions && request.needsTransactions()) {
           received(new ReplyCodec.Received(next.correlation(), noTransactions(node)));
+        } else if (node.version() < Wire.SHARE_GROUPS_SINCE && request.needsShareGroups()) {
+          received(new ReplyCodec.Received(next.correlation(), noShareGroups(node, request)));
         } else if (bytes <= frameBytesMax) {
           out.put(frame);
         } else {
@@ -280,6 +303,15 @@ final class NodeConnection {
             .formatted(address, node.version(), Wire.TRANSACTIONS_SINCE));
   }
 
+  private Reply noShareGroups(Reply.Welcome node, Request request) {
+    String message =
+        "the node at %s speaks version %d of the native protocol, and share groups need %d: upgrade the cluster"
+            .formatted(address, node.version(), Wire.SHARE_GROUPS_SINCE);
+    return request instanceof Request.ShareHeartbeat
+        ? new Reply.GroupRefused(GroupError.INVALID_REQUEST, message)
+        : new Reply.ShareRefused(ShareError.UNSUPPORTED, message);
+  }
+
   private static Reply tooLarge(Request request, String message) {
     return request instanceof Request.Produce
         ? new Reply.AppendRefused(Reply.Refusal.INVALID, "a batch needs a frame of " + message)
@@ -298,7 +330,7 @@ final class NodeConnection {
       if (!isOpen) {
         return;
       }
-      hasPending = !waiting.isEmpty();
+      hasPending = !waiting.isEmpty() || !retainers.isEmpty();
     }
     if (hasPending && silentNanos > settings.silenceTimeout().toNanos()) {
       end("no response for " + silentNanos / 1_000_000 + " ms");
@@ -324,6 +356,7 @@ final class NodeConnection {
 
   private void end(String cause, @Nullable ClientSecurityException refused) {
     List<Waiting> left;
+    List<Consumer<String>> retaining;
     synchronized (waiting) {
       if (endCause != null) {
         return;
@@ -332,6 +365,7 @@ final class NodeConnection {
       refusal = refused;
       left = new ArrayList<>(waiting.values());
       waiting.clear();
+      retaining = List.copyOf(retainers);
     }
     try {
       channel.close();
@@ -342,5 +376,6 @@ final class NodeConnection {
     outgoing.add(new Outgoing(NO_CORRELATION, new Request.Cancel()));
     onEnd.run();
     left.forEach(this::fail);
+    retaining.forEach(retainer -> retainer.accept(address + ": " + cause));
   }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: any thread; nothing blocks.
 final class RemoteCalls {
-  private static final String NO_WRITER =
+  static final String NO_WRITER =
       "the partition has no reachable writer; a node started with --native off is not reachable";
 
   private final Connections connections;

@@ -71,7 +71,15 @@ final class RemoteGroups implements Groups {
 
   @Override
   public CompletionStage<Membership> heartbeat(Caller caller, GroupHeartbeat heartbeat) {
-    return ask(heartbeat.groupId(), new Request.Heartbeat(heartbeat))
+    return membership(heartbeat.groupId(), new Request.Heartbeat(heartbeat));
+  }
+
+  CompletionStage<Membership> shareHeartbeat(GroupHeartbeat heartbeat) {
+    return membership(heartbeat.groupId(), new Request.ShareHeartbeat(heartbeat));
+  }
+
+  private CompletionStage<Membership> membership(String groupId, Request heartbeat) {
+    return ask(groupId, heartbeat)
         .thenApply(
             reply -> {
               if (reply instanceof Reply.Member member) {

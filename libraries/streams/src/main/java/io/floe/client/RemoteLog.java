@@ -1,7 +1,9 @@
 package io.floe.client;
 
 import io.floe.actors.node.HostPort;
+import io.floe.api.group.GroupHeartbeat;
 import io.floe.api.group.Groups;
+import io.floe.api.group.Membership;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
 import io.floe.model.PartitionId;
@@ -32,7 +34,7 @@ final class RemoteLog implements LogClient {
   private final RemoteCluster cluster;
   private final Duration answerTimeout;
   private final RemoteCalls calls;
-  private final Groups groups;
+  private final RemoteGroups groups;
   private final RemoteTransactions transactions;
   private final AtomicBoolean isRefreshing = new AtomicBoolean();
   private volatile Snapshot snapshot = new Snapshot(TopicsView.EMPTY);
@@ -226,6 +228,22 @@ final class RemoteLog implements LogClient {
   @Override
   public Groups groups() {
     return groups;
+  }
+
+  @Override
+  public CompletionStage<Membership> shareHeartbeat(GroupHeartbeat heartbeat) {
+    return groups.shareHeartbeat(heartbeat);
+  }
+
+  @Override
+  public @Nullable ShareLeader shareLeader(PartitionId id) {
+    HostPort writer = cluster.view().writer(id);
+    return writer == null ? null : new ShareLeader.Remote(cluster.connections(), writer);
+  }
+
+  @Override
+  public void misrouted() {
+    refreshSoon();
   }
 
   @Override

@@ -10,14 +10,25 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: any thread.
 final class StageControl implements Consumer.Control {
+  /// A source's membership of a group, which outlives its stage.
+  interface Member {
+    /// Disables the stop timeout: [#shutdown()] follows when the stream has finished.
+    void draining();
+
+    void shutdownAfterStopTimeout();
+
+    /// Leaves the group after the requests that are pending.
+    void shutdown();
+  }
+
   private final CompletableFuture<Done> stopped = new CompletableFuture<>();
   private final CompletableFuture<Done> shutdown = new CompletableFuture<>();
   private final Runnable end;
-  private final @Nullable GroupSession session;
+  private final @Nullable Member session;
 
   /// @param end tells the stage to end; may be called often and after the end
   /// @param session outlives the stage; null without a group
-  StageControl(Runnable end, @Nullable GroupSession session) {
+  StageControl(Runnable end, @Nullable Member session) {
     this.end = end;
     this.session = session;
   }

@@ -5,6 +5,8 @@ import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupError;
 import io.floe.api.group.GroupPartition;
 import io.floe.api.group.Membership;
+import io.floe.api.share.AcquiredRecords;
+import io.floe.api.share.ShareError;
 import io.floe.model.NodeId;
 import io.floe.model.TopicId;
 import io.floe.model.transaction.AbortedTransaction;
@@ -160,6 +162,21 @@ public sealed interface Reply {
   record NextProducer(ProducerIdentity producer) implements Reply {}
 
   record TransactionRefused(TransactionError error, String message) implements Reply {}
+
+  /// A new share session, whose number is valid on this connection only.
+  record ShareOpened(int session) implements Reply {}
+
+  /// The records that a share fetch has locked, which may be none.
+  ///
+  /// @param lockMillis how long their locks last unless they are renewed
+  record Acquired(int lockMillis, AcquiredRecords records) implements Reply {}
+
+  /// The effect of the acknowledgements is committed.
+  ///
+  /// @param lockMillis how long renewed locks last
+  record Acknowledged(int lockMillis) implements Reply {}
+
+  record ShareRefused(ShareError error, String message) implements Reply {}
 
   /// The request could not be taken up.
   ///

@@ -1,5 +1,6 @@
 package io.floe.api.wire;
 
+import io.floe.api.share.AcquiredRecords;
 import io.floe.model.Exhaustive;
 import io.floe.model.NodeId;
 import io.floe.model.TopicId;
@@ -37,6 +38,10 @@ public final class ReplyCodec {
   private static final int DENIED = 0xa3;
   private static final int NEXT_PRODUCER = 0xb0;
   private static final int TRANSACTION_REFUSED = 0xb1;
+  private static final int SHARE_OPENED = 0xc0;
+  private static final int ACQUIRED = 0xc1;
+  private static final int ACKNOWLEDGED = 0xc2;
+  private static final int SHARE_REFUSED = 0xc3;
   private static final int FAILED = 0xff;
 
   private static final int TOPIC_BYTES_MIN = 16 + 2 + 4 + 4;
@@ -138,6 +143,16 @@ public final class ReplyCodec {
           TRANSACTION_REFUSED,
           correlation,
           body.text(refused.error().name()).text(refused.message()));
+    } else if (reply instanceof Reply.ShareOpened opened) {
+      return Frame.of(SHARE_OPENED, correlation, body.int32(opened.session()));
+    } else if (reply instanceof Reply.Acquired acquired) {
+      ShareFields.ranges(body.int32(acquired.lockMillis()), acquired.records().ranges());
+      return Frame.of(ACQUIRED, correlation, body, acquired.records().batches());
+    } else if (reply instanceof Reply.Acknowledged done) {
+      return Frame.of(ACKNOWLEDGED, correlation, body.int32(done.lockMillis()));
+    } else if (reply instanceof Reply.ShareRefused refused) {
+      return Frame.of(
+          SHARE_REFUSED, correlation, body.text(refused.error().name()).text(refused.message()));
     } else if (reply instanceof Reply.Failed failed) {
       return Frame.of(FAILED, correlation, body.flag(failed.isFatal()).text(failed.message()));
     }
@@ -275,6 +290,13 @@ public final class ReplyCodec {
           case GROUP_REFUSED -> new Reply.GroupRefused(GroupFields.error(in), in.text());
           case NEXT_PRODUCER -> new Reply.NextProducer(in.producer());
           case TRANSACTION_REFUSED -> transactionRefused(in.text(), in.text());
+          case SHARE_OPENED -> new Reply.ShareOpened(in.int32());
+          case ACQUIRED ->
+              new Reply.Acquired(
+                  in.notNegative("lockMillis"),
+                  new AcquiredRecords(ShareFields.ranges(in), in.rest()));
+          case ACKNOWLEDGED -> new Reply.Acknowledged(in.notNegative("lockMillis"));
+          case SHARE_REFUSED -> ShareFields.refused(in.text(), in.text());
           case FAILED -> new Reply.Failed(in.flag(), in.text());
           default -> throw new WireException("unknown reply type " + type);
         };

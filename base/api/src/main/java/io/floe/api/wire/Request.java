@@ -4,9 +4,11 @@ import io.floe.api.group.GroupHeartbeat;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
 import io.floe.model.PartitionId;
+import io.floe.model.share.Acknowledgement;
 import io.floe.model.transaction.Isolation;
 import io.floe.model.transaction.ProducerIdentity;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What a client sends.
@@ -19,6 +21,15 @@ public sealed interface Request {
         || (this instanceof Produce produce && produce.transactionalId() != null)
         || (this instanceof Read read && read.isolation() != null);
   }
+
+  /// Whether it needs [Wire#SHARE_GROUPS_SINCE].
+  default boolean needsShareGroups() {
+    return this instanceof ShareHeartbeat || this instanceof Share;
+  }
+
+  /// A request about a share session, which belongs to its connection. Each may also be answered by
+  /// [Reply.ShareRefused].
+  sealed interface Share extends Request {}
 
   /// A request whose answer depends on the isolation level.
   sealed interface Read extends Request {
@@ -148,6 +159,35 @@ public sealed interface Request {
   /// [InitTransactions].
   record EndTransaction(String transactionalId, ProducerIdentity producer, boolean isCommit)
       implements Request {}
+
+  /// As [Heartbeat], for a share group.
+  record ShareHeartbeat(GroupHeartbeat heartbeat) implements Request {}
+
+  /// Opens a session for a member's locks on this node. Answered by [Reply.ShareOpened].
+  record ShareOpen(String groupId, String memberId) implements Share {}
+
+  /// Locks and reads the records that are available now. Answered by [Reply.Acquired].
+  ///
+  /// @param bytesMax the first batch may be larger
+  record ShareFetch(int session, PartitionId partition, int recordsMax, int bytesMax)
+      implements Share {}
+
+  /// Answered by [Reply.Woken] when a [ShareFetch] may find records or fail. It ends the session's
+  /// earlier wait for the partition.
+  record ShareAwait(int session, PartitionId partition) implements Share {}
+
+  /// Applies all acknowledgements or none. Answered by [Reply.Acknowledged].
+  ///
+  /// @param acknowledgements ascending and disjoint
+  record ShareAcknowledge(
+      int session, PartitionId partition, List<Acknowledgement> acknowledgements) implements Share {
+    public ShareAcknowledge {
+      acknowledgements = List.copyOf(acknowledgements);
+    }
+  }
+
+  /// Releases the session's locks and ends its waits. Answered by [Reply.Pong].
+  record ShareClose(int session) implements Share {}
 
   /// What [Locate] looks for.
   enum Position {

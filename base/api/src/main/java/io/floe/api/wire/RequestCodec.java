@@ -30,6 +30,12 @@ public final class RequestCodec {
   private static final int TRANSACTIONAL_PRODUCE = 0x31;
   private static final int COMMIT_IN_TRANSACTION = 0x32;
   private static final int END_TRANSACTION = 0x33;
+  private static final int SHARE_HEARTBEAT = 0x40;
+  private static final int SHARE_OPEN = 0x41;
+  private static final int SHARE_FETCH = 0x42;
+  private static final int SHARE_AWAIT = 0x43;
+  private static final int SHARE_ACKNOWLEDGE = 0x44;
+  private static final int SHARE_CLOSE = 0x45;
 
   private static final Request.Position[] POSITIONS = Request.Position.values();
   private static final Isolation[] ISOLATIONS = {
@@ -113,6 +119,25 @@ public final class RequestCodec {
     } else if (request instanceof Request.EndTransaction end) {
       body.text(end.transactionalId()).producer(end.producer()).flag(end.isCommit());
       return Frame.of(END_TRANSACTION, correlation, body);
+    } else if (request instanceof Request.ShareHeartbeat beat) {
+      return Frame.of(SHARE_HEARTBEAT, correlation, GroupFields.heartbeat(body, beat.heartbeat()));
+    } else if (request instanceof Request.ShareOpen open) {
+      return Frame.of(SHARE_OPEN, correlation, body.text(open.groupId()).text(open.memberId()));
+    } else if (request instanceof Request.ShareFetch fetch) {
+      body.int32(fetch.session()).partition(fetch.partition());
+      return Frame.of(
+          SHARE_FETCH, correlation, body.int32(fetch.recordsMax()).int32(fetch.bytesMax()));
+    } else if (request instanceof Request.ShareAwait await) {
+      return Frame.of(
+          SHARE_AWAIT, correlation, body.int32(await.session()).partition(await.partition()));
+    } else if (request instanceof Request.ShareAcknowledge acknowledge) {
+      body.int32(acknowledge.session()).partition(acknowledge.partition());
+      return Frame.of(
+          SHARE_ACKNOWLEDGE,
+          correlation,
+          ShareFields.acknowledgements(body, acknowledge.acknowledgements()));
+    } else if (request instanceof Request.ShareClose close) {
+      return Frame.of(SHARE_CLOSE, correlation, body.int32(close.session()));
     }
     throw Exhaustive.unhandled(Request.class, request);
   }
@@ -187,6 +212,21 @@ public final class RequestCodec {
                   transactionalId(in), in.producer(), GroupFields.commit(in));
           case END_TRANSACTION ->
               new Request.EndTransaction(transactionalId(in), in.producer(), in.flag());
+          case SHARE_HEARTBEAT -> new Request.ShareHeartbeat(GroupFields.heartbeat(in));
+          case SHARE_OPEN ->
+              new Request.ShareOpen(
+                  GroupFields.needed(in, "group"), GroupFields.needed(in, "member"));
+          case SHARE_FETCH ->
+              new Request.ShareFetch(
+                  in.int32(),
+                  in.partition(),
+                  ShareFields.recordsMax(in),
+                  in.notNegative("bytesMax"));
+          case SHARE_AWAIT -> new Request.ShareAwait(in.int32(), in.partition());
+          case SHARE_ACKNOWLEDGE ->
+              new Request.ShareAcknowledge(
+                  in.int32(), in.partition(), ShareFields.acknowledgements(in));
+          case SHARE_CLOSE -> new Request.ShareClose(in.int32());
           default -> throw new WireException("unknown request type " + type);
         };
     in.end();

@@ -21,7 +21,7 @@ public final class Wire {
   /// Versions that this build speaks.
   public static final int VERSION_MIN = 2;
 
-  public static final int VERSION_MAX = 5;
+  public static final int VERSION_MAX = 6;
 
   /// The first version in which the reply to an append can carry the log append time.
   public static final int LOG_APPEND_TIME_SINCE = 3;
@@ -31,6 +31,12 @@ public final class Wire {
 
   /// The first version with transactions, and with an isolation level in reads.
   public static final int TRANSACTIONS_SINCE = 5;
+
+  /// The first version with share groups.
+  public static final int SHARE_GROUPS_SINCE = 6;
+
+  /// The most records of one share fetch, and the most ranges of one acknowledgement.
+  public static final int SHARE_RECORDS_MAX = 10_000;
 
   /// What a member of the cluster sends before its TLS handshake, so that the node uses the
   /// cluster's certificates instead of the listener's: `NODE`. No hello has this length.

@@ -12,9 +12,13 @@ import io.floe.api.group.GroupPartition;
 import io.floe.api.group.Membership;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
+import io.floe.api.share.AcquiredRecords;
+import io.floe.api.share.ShareError;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.share.Acknowledgement;
+import io.floe.model.share.AcquiredRange;
 import io.floe.model.transaction.AbortedTransaction;
 import io.floe.model.transaction.Isolation;
 import io.floe.model.transaction.ProducerIdentity;
@@ -23,12 +27,14 @@ import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// The bytes of the protocol.
@@ -109,6 +115,45 @@ final class WireCodecTest {
           new Reply.NextProducer(PRODUCER),
           new Reply.TransactionRefused(TransactionError.INVALID_TXN_STATE, "no"));
 
+  private static final List<Request> SHARE_REQUESTS =
+      List.of(
+          new Request.ShareHeartbeat(GroupHeartbeat.leave("g", "m")),
+          new Request.ShareOpen("g", "m"),
+          new Request.ShareFetch(2, PARTITION, 100, 1 << 20),
+          new Request.ShareAwait(2, PARTITION),
+          new Request.ShareAcknowledge(
+              2,
+              PARTITION,
+              List.of(
+                  new Acknowledgement(1, 2, Acknowledgement.Type.ACCEPT),
+                  new Acknowledgement(3, 3, Acknowledgement.Type.RELEASE),
+                  new Acknowledgement(4, 4, Acknowledgement.Type.REJECT),
+                  new Acknowledgement(5, 5, Acknowledgement.Type.RENEW))),
+          new Request.ShareClose(2));
+
+  private static final List<Reply> SHARE_REPLIES =
+      List.of(
+          new Reply.ShareOpened(2),
+          acquired(7, 8),
+          new Reply.Acknowledged(30_000),
+          new Reply.ShareRefused(ShareError.NOT_LEADER, "no"));
+
+  private static Reply acquired(long firstOffset, long lastOffset) {
+    return new Reply.Acquired(
+        30_000,
+        new AcquiredRecords(
+            List.of(new AcquiredRange(firstOffset, lastOffset, 3)),
+            ByteBuffer.wrap(new byte[] {4, 5})));
+  }
+
+  private static List<Request> allRequests() {
+    return Stream.concat(REQUESTS.stream(), SHARE_REQUESTS.stream()).toList();
+  }
+
+  private static List<Reply> allReplies() {
+    return Stream.concat(REPLIES.stream(), SHARE_REPLIES.stream()).toList();
+  }
+
   private static byte[] bytes(Frame frame) {
     byte[] all = new byte[frame.sizeBytes()];
     ByteBuffer into = ByteBuffer.wrap(all);
@@ -125,11 +170,11 @@ final class WireCodecTest {
   @Test
   void readsBackWhatItWrites() {
     int correlation = 1_000;
-    for (Request request : REQUESTS) {
+    for (Request request : allRequests()) {
       assertThat(RequestCodec.decode(body(bytes(RequestCodec.encode(++correlation, request)))))
           .isEqualTo(new RequestCodec.Received(correlation, request));
     }
-    for (Reply reply : REPLIES) {
+    for (Reply reply : allReplies()) {
       assertThat(ReplyCodec.decode(body(bytes(ReplyCodec.encode(++correlation, reply)))))
           .isEqualTo(new ReplyCodec.Received(correlation, reply));
     }
@@ -206,6 +251,58 @@ final class WireCodecTest {
   }
 
   @Test
+  void hasTheBytesOfVersionSix() {
+    HexFormat hex = HexFormat.of();
+    String place = "00000002" + "0102030405060708090a0b0c0d0e0f1000000003";
+    assertThat(SHARE_REQUESTS)
+        .allMatch(Request::needsShareGroups)
+        .map(request -> hex.formatHex(bytes(RequestCodec.encode(6, request))))
+        .containsExactly(
+            "000000184000000006" + "00016700016d" + "ffffffff" + "0000" + "ffffffff" + "000000",
+            "0000000b4100000006" + "00016700016d",
+            "000000254200000006" + place + "00000064" + "00100000",
+            "0000001d4300000006" + place,
+            "000000654400000006"
+                + place
+                + "00000004"
+                + "0000000000000001000000000000000200"
+                + "0000000000000003000000000000000301"
+                + "0000000000000004000000000000000402"
+                + "0000000000000005000000000000000503",
+            "000000094500000006" + "00000002");
+    assertThat(SHARE_REPLIES)
+        .map(reply -> hex.formatHex(bytes(ReplyCodec.encode(6, reply))))
+        .containsExactly(
+            "00000009c000000006" + "00000002",
+            "00000023c100000006"
+                + "00007530"
+                + "00000001"
+                + "0000000000000007000000000000000800000003"
+                + "0405",
+            "00000009c200000006" + "00007530",
+            "00000015c300000006" + "000a4e4f545f4c4541444552" + "00026e6f");
+  }
+
+  @Test
+  void refusesShareFramesBeyondTheirLimits() {
+    int tooMany = Wire.SHARE_RECORDS_MAX + 1;
+    Acknowledgement accept = new Acknowledgement(1, 1, Acknowledgement.Type.ACCEPT);
+    for (Request request :
+        List.of(
+            new Request.ShareFetch(1, PARTITION, 0, 1),
+            new Request.ShareFetch(1, PARTITION, tooMany, 1),
+            new Request.ShareAcknowledge(1, PARTITION, List.of()),
+            new Request.ShareAcknowledge(1, PARTITION, Collections.nCopies(tooMany, accept)))) {
+      assertThatThrownBy(() -> RequestCodec.decode(body(bytes(RequestCodec.encode(1, request)))))
+          .hasMessageEndingWith("must be from 1 to 10000");
+    }
+    for (Reply reply : List.of(acquired(2, 1), acquired(1, tooMany), acquired(0, Long.MAX_VALUE))) {
+      assertThatThrownBy(() -> ReplyCodec.decode(body(bytes(ReplyCodec.encode(1, reply)))))
+          .hasMessageStartingWith("no fetch acquires");
+    }
+  }
+
+  @Test
   void refusesAnEmptyTransactionalIdAndANegativeEpoch() {
     ByteBuffer noId = body(bytes(RequestCodec.encode(1, new Request.InitTransactions("", 1))));
     assertThatThrownBy(() -> RequestCodec.decode(noId)).hasMessage("transactional id is empty");
@@ -243,7 +340,7 @@ final class WireCodecTest {
 
   @Test
   void refusesEveryPrefixAndEverySurplus() {
-    for (Request request : REQUESTS) {
+    for (Request request : allRequests()) {
       byte[] frame = bytes(RequestCodec.encode(1, request));
       boolean hasPayload = request instanceof Request.Produce;
       int end = hasPayload ? frame.length - 3 : frame.length;
@@ -258,9 +355,12 @@ final class WireCodecTest {
             .isInstanceOf(WireException.class);
       }
     }
-    for (Reply reply : REPLIES) {
+    for (Reply reply : allReplies()) {
       byte[] frame = bytes(ReplyCodec.encode(1, reply));
-      int end = reply instanceof Reply.Batches ? frame.length - 2 : frame.length;
+      int end =
+          reply instanceof Reply.Batches || reply instanceof Reply.Acquired
+              ? frame.length - 2
+              : frame.length;
       for (int length = Wire.LENGTH_BYTES; length < end; length++) {
         ByteBuffer cut = ByteBuffer.wrap(frame, 4, length - 4).slice();
         assertThatThrownBy(() -> ReplyCodec.decode(cut)).isInstanceOf(WireException.class);

@@ -48,6 +48,11 @@ final class CoordinatorHandler {
     answer(beat, groups.heartbeat(caller, beat.heartbeat()), Reply.Member::new, answer);
   }
 
+  void heartbeat(Request.ShareHeartbeat beat, Consumer<Reply> answer) {
+    answer(
+        beat, groups.shareGroups().heartbeat(caller, beat.heartbeat()), Reply.Member::new, answer);
+  }
+
   void init(Request.InitTransactions init, Consumer<Reply> answer) {
     answer(
         init,

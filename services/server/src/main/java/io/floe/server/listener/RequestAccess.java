@@ -60,7 +60,9 @@ final class RequestAccess {
           Request.Heartbeat _,
           Request.InitTransactions _,
           Request.CommitInTransaction _,
-          Request.EndTransaction _ ->
+          Request.EndTransaction _,
+          Request.ShareHeartbeat _,
+          Request.Share _ ->
           null;
       // Filtered by isVisible.
       case Request.Topics _ -> null;

@@ -36,6 +36,12 @@ final class RequestLabels {
       case Request.InitTransactions _ -> "InitTransactions";
       case Request.CommitInTransaction _ -> "CommitInTransaction";
       case Request.EndTransaction _ -> "EndTransaction";
+      case Request.ShareHeartbeat _ -> "ShareHeartbeat";
+      case Request.ShareOpen _ -> "ShareOpen";
+      case Request.ShareFetch _ -> "ShareFetch";
+      case Request.ShareAwait _ -> "ShareAwait";
+      case Request.ShareAcknowledge _ -> "ShareAcknowledge";
+      case Request.ShareClose _ -> "ShareClose";
     };
   }
 
@@ -53,6 +59,7 @@ final class RequestLabels {
       case Reply.NotRead notRead -> notRead.error().name();
       case Reply.GroupRefused refused -> refused.error().name();
       case Reply.TransactionRefused refused -> refused.error().name();
+      case Reply.ShareRefused refused -> refused.error().name();
       case Reply.Denied denied -> denial(denied.reason());
       case Reply.Failed _ -> "FAILED";
       default -> RequestMetrics.NO_ERROR;

@@ -9,12 +9,14 @@ import io.floe.api.log.PartitionLog;
 import io.floe.api.metrics.RequestMetrics;
 import io.floe.api.security.Quotas;
 import io.floe.api.tls.TlsChannel;
+import io.floe.api.wire.Frame;
 import io.floe.api.wire.FrameReader;
 import io.floe.api.wire.FrameWriter;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.ReplyCodec;
 import io.floe.api.wire.Request;
 import io.floe.api.wire.RequestCodec;
+import io.floe.api.wire.ShareSessions;
 import io.floe.api.wire.Wire;
 import io.floe.api.wire.WireException;
 import io.floe.model.security.QuotaKind;
@@ -75,6 +77,8 @@ final class ServerConnection {
   private final ReadHandler reads;
   private final Awaits awaits;
   private final CoordinatorHandler coordinators;
+  private final ShareSessions shares;
+  private final ShareFetches shareFetches;
   private final TopicRequests topics;
   private final Semaphore requests;
   private final LinkedBlockingQueue<Job> jobs = new LinkedBlockingQueue<>();
@@ -143,6 +147,11 @@ final class ServerConnection {
     this.topics =
         new TopicRequests(new TopicUpdates(log, access, session.version()), metrics, this::send);
     this.coordinators = new CoordinatorHandler(caller, access, node);
+    this.shares =
+        new ShareSessions(
+            node.groups().shareGroups(), caller, settings.awaitsMax(), settings.fetchBytesMax());
+    this.shareFetches =
+        new ShareFetches(shares, new FetchThrottle(caller, quotas, jobs::add), jobs::add);
     this.reading = thread(this::read, "floe-native-" + number + "-in");
     this.writing = thread(this::write, "floe-native-" + number + "-out");
   }
@@ -271,14 +280,10 @@ final class ServerConnection {
     int correlation = received.correlation();
     String api = RequestLabels.api(received.request());
     long startNanos = receivedNanos;
-    if (received.request().needsTransactions() && session.version() < Wire.TRANSACTIONS_SINCE) {
-      throw new WireException(
-          "this "
-              + api
-              + " request needs version "
-              + Wire.TRANSACTIONS_SINCE
-              + ", the connection has "
-              + session.version());
+    if (received.request().needsTransactions()) {
+      requireVersion(Wire.TRANSACTIONS_SINCE, api);
+    } else if (received.request().needsShareGroups()) {
+      requireVersion(Wire.SHARE_GROUPS_SINCE, api);
     }
     Reply denial = access.check(received.request());
     if (denial != null) {
@@ -335,12 +340,45 @@ final class ServerConnection {
       case Request.CommitInTransaction commit ->
           coordinators.commit(commit, replier(correlation, api));
       case Request.EndTransaction end -> coordinators.end(end, replier(correlation, api));
+      case Request.ShareHeartbeat beat -> coordinators.heartbeat(beat, replier(correlation, api));
+      case Request.ShareFetch fetch ->
+          shareFetches.fetch(fetch, answer -> sendAcquired(correlation, api, startNanos, answer));
+      case Request.ShareAwait await -> {
+        shares.handle(
+            await,
+            answer -> {
+              metrics.record(api, RequestLabels.error(answer), startNanos);
+              send(correlation, answer);
+            });
+        // A wait is bounded by its own limit. Its permit returns behind the replies that it has
+        // caused, or a client that reads none could queue them without end.
+        jobs.add(requests::release);
+      }
+      case Request.Share share -> shares.handle(share, replier(correlation, api));
       case Request.Cancel _ -> {
         awaits.cancel(correlation);
         metrics.record(api, RequestMetrics.NO_ERROR, startNanos);
         requests.release();
       }
     }
+  }
+
+  private void requireVersion(int version, String api) {
+    if (session.version() < version) {
+      throw new WireException(
+          "this %s request needs version %d, the connection has %d"
+              .formatted(api, version, session.version()));
+    }
+  }
+
+  /// Answers a share fetch, on the writing thread.
+  private void sendAcquired(int correlation, String api, long startNanos, Reply reply)
+      throws IOException {
+    metrics.record(api, RequestLabels.error(reply), startNanos);
+    Frame frame = ReplyCodec.encode(correlation, reply);
+    sending(frame.sizeBytes());
+    out.put(frame);
+    requests.release();
   }
 
   /// Replies to the request that is being handled, from any thread.
@@ -413,6 +451,7 @@ final class ServerConnection {
     if (access.isOn() && acls != checkedAcls) {
       checkedAcls = acls;
       awaits.wakeUnless(access::isStillAllowed);
+      shares.wakeAll();
     }
     topics.sendUpdates();
   }
@@ -552,6 +591,7 @@ final class ServerConnection {
       LOG.debug("close failed", e);
     }
     awaits.close();
+    shares.close();
     // Where they wait for memory, for answers, for something to send. The writing thread is not
     // interrupted: it may read a file, and an interrupt would close the file for everyone.
     reading.interrupt();

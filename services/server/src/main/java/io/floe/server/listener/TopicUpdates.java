@@ -25,7 +25,11 @@ final class TopicUpdates {
 
   private final MetadataView log;
   private final RequestAccess access;
-  private final boolean knowsTransactions;
+
+  /// Internal topics that the client would take for a user's, so that its patterns would match
+  /// them.
+  private final Set<TopicId> hidden = new HashSet<>();
+
   private final Set<TopicId> shown = new HashSet<>();
   private final ArrayDeque<Reply.Topic> changed = new ArrayDeque<>();
   private final ArrayDeque<TopicId> gone = new ArrayDeque<>();
@@ -33,7 +37,12 @@ final class TopicUpdates {
   private List<Reply.Node> sentNodes = List.of();
 
   TopicUpdates(MetadataView log, RequestAccess access, int version) {
-    this.knowsTransactions = version >= Wire.TRANSACTIONS_SINCE;
+    if (version < Wire.TRANSACTIONS_SINCE) {
+      hidden.add(TopicId.TRANSACTION_STATE);
+    }
+    if (version < Wire.SHARE_GROUPS_SINCE) {
+      hidden.add(TopicId.SHARE_GROUP_STATE);
+    }
     this.access = access;
     this.log = log;
   }
@@ -50,11 +59,8 @@ final class TopicUpdates {
               : TopicChanges.between(sent, newest);
       changed.addAll(changes.changed());
       gone.addAll(changes.gone());
-      if (!knowsTransactions) {
-        // Such a client would take it for a user's topic, and its patterns would match it.
-        changed.removeIf(topic -> topic.id().equals(TopicId.TRANSACTION_STATE));
-        gone.remove(TopicId.TRANSACTION_STATE);
-      }
+      changed.removeIf(topic -> hidden.contains(topic.id()));
+      gone.removeIf(hidden::contains);
       sent = newest;
     }
     if (!isFirst && changed.isEmpty() && gone.isEmpty() && nodes.equals(sentNodes)) {

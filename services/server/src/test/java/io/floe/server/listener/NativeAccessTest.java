@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.api.metrics.Metric;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
+import io.floe.api.wire.Wire;
 import io.floe.model.PartitionId;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.QuotaEntity;
@@ -78,7 +79,11 @@ final class NativeAccessTest {
       case Request.Locate _, Request.CheckTopic _ -> Map.of(ORDERS, DESCRIBE);
       case Request.Commit _ -> Map.of(ORDERS, READ, BILLING, READ);
       case Request.Committed _ -> Map.of(ORDERS, DESCRIBE, BILLING, DESCRIBE);
-      case Request.Heartbeat _ -> Map.of(ORDERS, DESCRIBE, BILLING, READ);
+      case Request.Heartbeat _, Request.ShareHeartbeat _ -> Map.of(ORDERS, DESCRIBE, BILLING, READ);
+      case Request.ShareOpen _ -> Map.of(BILLING, READ);
+      case Request.ShareFetch _, Request.ShareAcknowledge _ -> Map.of(ORDERS, READ, BILLING, READ);
+      // Without the rights of a fetch, a wait ends at once.
+      case Request.ShareAwait _, Request.ShareClose _ -> Map.of();
       case Request.Hello _,
           Request.Authenticate _,
           Request.Ping _,
@@ -96,7 +101,7 @@ final class NativeAccessTest {
   void theSamplesCoverEveryRequest() {
     assertThat(NativeRequests.all(id).stream().<Class<?>>map(Object::getClass).distinct())
         .containsExactlyInAnyOrderElementsOf(
-            Stream.of(Request.class, Request.Read.class)
+            Stream.of(Request.class, Request.Read.class, Request.Share.class)
                 .<Class<?>>flatMap(type -> Stream.of(type.getPermittedSubclasses()))
                 .filter(Class::isRecord)
                 .toList());
@@ -104,7 +109,7 @@ final class NativeAccessTest {
 
   @Test
   void eachRequestNeedsEachOfItsRightsAndNoOther() throws Exception {
-    try (RawClient client = connect(5)) {
+    try (RawClient client = connect(Wire.VERSION_MAX)) {
       for (Request request : guarded()) {
         Map<Resource, AclOperation> rights = rights(request);
         rights.forEach((resource, operation) -> node.allow(USER, operation, resource));
@@ -126,6 +131,7 @@ final class NativeAccessTest {
                 Reply.NotRead.class,
                 Reply.AppendRefused.class,
                 Reply.GroupRefused.class,
+                Reply.ShareRefused.class,
                 Reply.TransactionRefused.class);
         rights.forEach((resource, operation) -> node.revoke(USER, operation, resource));
       }
@@ -155,7 +161,9 @@ final class NativeAccessTest {
   void anOlderClientIsDeniedInRepliesThatItKnows() throws Exception {
     try (RawClient client = connect(2)) {
       for (Request request :
-          guarded().stream().filter(each -> !each.needsTransactions()).toList()) {
+          guarded().stream()
+              .filter(each -> !each.needsTransactions() && !each.needsShareGroups())
+              .toList()) {
         assertThat(client.ask(request))
             .isNotInstanceOf(Reply.Denied.class)
             .asString()

@@ -14,6 +14,7 @@ import io.floe.api.group.Groups;
 import io.floe.api.group.Membership;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
+import io.floe.api.share.ShareGroups;
 import io.floe.model.transaction.ProducerIdentity;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -49,6 +50,7 @@ public final class MemoryGroups implements Groups {
   private final ArrayDeque<GroupError> lookupRefusals = new ArrayDeque<>();
   public final List<Map<GroupPartition, CommittedOffset>> commits = new ArrayList<>();
   public final Map<String, Integer> partitionsOf = new ConcurrentHashMap<>();
+  public final ScriptedShareGroups shares = new ScriptedShareGroups();
   final MemoryTransactions transactions = new MemoryTransactions(this);
 
   /// Offsets of open transactions, by producer id.
@@ -60,6 +62,11 @@ public final class MemoryGroups implements Groups {
   private boolean holdsCommits;
   private List<Runnable> heldLookups = new ArrayList<>();
   private boolean holdsLookups;
+
+  @Override
+  public ShareGroups shareGroups() {
+    return shares;
+  }
 
   // ---- what tests do
 

@@ -11,6 +11,7 @@ import io.floe.api.wire.Wire;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.Compression;
+import io.floe.model.share.Acknowledgement;
 import io.floe.model.transaction.Isolation;
 import io.floe.model.transaction.ProducerIdentity;
 import java.nio.ByteBuffer;
@@ -66,7 +67,14 @@ public final class NativeRequests {
             PRODUCER,
             OffsetCommit.by(
                 new GroupMember("member", 1, null), GROUP, Map.of(inGroup, CommittedOffset.of(1)))),
-        new Request.EndTransaction(TRANSACTIONAL_ID, PRODUCER, true));
+        new Request.EndTransaction(TRANSACTIONAL_ID, PRODUCER, true),
+        new Request.ShareHeartbeat(GroupHeartbeat.join(GROUP, "member", Set.of(TOPIC), 60_000)),
+        new Request.ShareOpen(GROUP, "member"),
+        new Request.ShareFetch(1, partition, 10, 1 << 10),
+        new Request.ShareAcknowledge(
+            1, partition, List.of(new Acknowledgement(0, 0, Acknowledgement.Type.ACCEPT))),
+        new Request.ShareAwait(1, partition),
+        new Request.ShareClose(1));
   }
 
   public static Request.Produce produce(PartitionId partition, int valueBytes) {
