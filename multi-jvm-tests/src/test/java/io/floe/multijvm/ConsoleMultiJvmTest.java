@@ -12,15 +12,19 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -370,6 +374,81 @@ final class ConsoleMultiJvmTest {
         .extracting(GroupListing::groupId)
         .contains("shop-shipping")
         .doesNotContain("shop-billing");
+  }
+
+  @Test
+  void showsWhichRecordBlocksAKeyAndResetsTheShareGroup() throws Exception {
+    String markup = "<img src=x onerror=alert(1)>";
+    CONSOLE.createTopic("jobs", 1);
+    CONSOLE.produce(
+        Stream.of(utf8(markup), new byte[] {-1, 0}, utf8(markup), new byte[] {-1, 0}, utf8(markup))
+            .map(key -> new ProducerRecord<>("jobs", key, utf8("job")))
+            .toList());
+    List<AlterConfigOp> configs =
+        Map.of(
+                "share.auto.offset.reset", "earliest",
+                "floe.share.order", "key",
+                "floe.share.retry.backoff.ms", "60000")
+            .entrySet()
+            .stream()
+            .map(each -> new ConfigEntry(each.getKey(), each.getValue()))
+            .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
+            .toList();
+    ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "workers");
+    CONSOLE.admin().incrementalAlterConfigs(Map.of(group, configs)).all().get();
+
+    try (var worker =
+        new KafkaShareConsumer<>(
+            Map.<String, Object>of(
+                "bootstrap.servers", CONSOLE.cluster().bootstrap(1),
+                "group.id", "workers",
+                "share.acknowledgement.mode", "explicit"),
+            new ByteArrayDeserializer(),
+            new ByteArrayDeserializer())) {
+      worker.subscribe(List.of("jobs"));
+      List<Long> released = new ArrayList<>();
+      eventually(
+          () -> {
+            for (var record : worker.poll(Duration.ofMillis(200))) {
+              worker.acknowledge(record, AcknowledgeType.RELEASE);
+              released.add(record.offset());
+            }
+            assertThat(released).containsExactly(0L, 1L);
+          });
+      assertThat(worker.commitSync().values()).containsOnly(Optional.empty());
+
+      CONSOLE.open("groups?search=workers");
+      browser.awaitText("table", "workers", "Share group");
+      browser.click("workers");
+      browser.awaitColumn("Blocking records", "Key", List.of(markup, "ff 00 hex"));
+      assertThat(browser.script("return document.querySelector('main img')")).isNull();
+      assertThat(browser.column("Blocking records", "State")).containsOnly("Delayed");
+      assertThat(browser.column("Blocking records", "Blocks")).containsExactly("2", "1");
+      assertThat(browser.column("Partitions", "Lag")).containsExactly("5");
+      assertThat(browser.column("Partitions", "Delayed")).containsExactly("2");
+      assertThat(browser.column("Partitions", "Blocked")).containsExactly("3");
+      browser.awaitColumn("Settings", "Value", List.of("key", "60000", "earliest"));
+      browser.resize(380, 700);
+      assertFits("html, .card");
+      browser.resize(1280, 900);
+    }
+
+    browser.click("Reset offsets");
+    browser.choose("Reset to", "The end of the log");
+    browser.awaitText("dialog", "skip 5 records", "delivery counts");
+    browser.click("Reset offsets");
+    awaitNoDialog();
+    browser.awaitColumn("Partitions", "Start offset", List.of("5"));
+    assertThat(browser.text("main")).doesNotContain("Blocking records");
+
+    CONSOLE.expectFailedRequests("/v1/groups/-", "404");
+    browser.click("Delete group");
+    browser.awaitText("dialog", "1 start offset would be deleted");
+    browser.click("Delete group");
+    browser.awaitText("h1", "Consumer groups");
+    assertThat(CONSOLE.admin().listGroups().all().get())
+        .extracting(GroupListing::groupId)
+        .doesNotContain("workers");
   }
 
   @Test

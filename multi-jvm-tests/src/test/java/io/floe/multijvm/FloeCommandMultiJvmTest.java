@@ -131,6 +131,49 @@ final class FloeCommandMultiJvmTest {
   }
 
   @Test
+  void configuresResetsDescribesAndDeletesAShareGroup() throws Exception {
+    floe("", "topic", "create", "jobs", "--partitions", "2").ok();
+    floe("1\n2\n3\n", "produce", "jobs", "-p", "0").ok();
+
+    Result result =
+        Commands.shell(
+            """
+            set -e
+            group() { "$FLOE" group "$@" -b %s; }
+            group alter 'a&b/c' -c floe.share.order=key -c floe.share.retry.backoff.ms=1s
+            group alter 'a&b/c' --delete-config floe.share.order
+            group describe 'a&b/c' --configs | grep -E 'order|backoff.ms'
+            group reset 'a&b/c' --topic jobs --to earliest --share
+            group reset 'a&b/c' --topic jobs --to 1 -p 0 --json
+            group list
+            group describe 'a&b/c'
+            group describe 'a&b/c' --json
+            group delete 'a&b/c' --topic jobs
+            group delete 'a&b/c'
+            group alter 'a&b/c' --delete-config floe.share.ordre
+            """
+                .formatted(NODE.bootstrap()));
+
+    assertThat(result.out().replaceAll(" +", " "))
+        .as(result.err())
+        .containsSubsequence(
+            "floe.share.order none default\n",
+            "floe.share.retry.backoff.ms 1000 group\n",
+            "\"partition\":0,\"before\":0,\"after\":1,",
+            "a&b/c share Empty\n",
+            "group a&b/c: share, Empty, 0 members, coordinator 1\n",
+            " jobs 0 1 3 2 ",
+            "configs:\n floe.share.retry.backoff.ms=1000\n",
+            "\"committed\":1,\"start\":0,\"end\":3,\"lag\":2,",
+            "\"queue\":{\"state\":\"idle\",",
+            "\"configs\":{\"floe.share.retry.backoff.ms\":\"1000\"}}\n",
+            "deleted the offsets of group a&b/c for topic jobs\n",
+            "deleted group a&b/c\n");
+    assertThat(result.exitCode()).isEqualTo(2);
+    assertThat(result.err()).contains("'floe.share.ordre' is not a group config");
+  }
+
+  @Test
   void saysHowManyRecordsWereAcknowledgedWhenInterrupted() throws Exception {
     floe("", "topic", "create", "t").ok();
     String node = " t -b " + NODE.bootstrap();

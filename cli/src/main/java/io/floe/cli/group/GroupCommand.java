@@ -10,12 +10,15 @@ import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.ConsumeFrom;
 import io.floe.cli.options.Durations;
 import io.floe.cli.options.HelpOption;
+import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.Json;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
 import io.floe.cli.output.TextTable;
+import io.floe.http.v1.groups.GroupJson;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -29,11 +32,12 @@ import picocli.CommandLine.Spec;
 /// `floe group …`.
 @Command(
     name = "group",
-    description = "List and describe consumer groups; reset or delete their offsets.",
+    description = "List, describe, configure, reset and delete consumer groups and share groups.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       GroupCommand.ListGroups.class,
       GroupCommand.Describe.class,
+      GroupAlterCommand.class,
       GroupCommand.Reset.class,
       GroupCommand.Delete.class,
     },
@@ -47,7 +51,7 @@ public final class GroupCommand implements Runnable {
   public void run() {
     if (spec != null) {
       throw new ParameterException(
-          spec.commandLine(), "expected a subcommand: list, describe, reset or delete");
+          spec.commandLine(), "expected a subcommand: list, describe, alter, reset or delete");
     }
   }
 
@@ -106,9 +110,16 @@ public final class GroupCommand implements Runnable {
         "The end and the lag are - where no node writes the partition now.",
         "A member of a Kafka Streams group reads the partitions of its active tasks.",
         "",
+        "In a share group, start is the offset of the oldest unfinished record, age is",
+        "that record's age, and lag leaves out the finished records. The last five",
+        "columns count the records that the partition's leader tracks; they are - while",
+        "no member reads the partition. With key order, the records that block their",
+        "key follow, up to 10 for each partition. Keys need READ on the topic.",
+        "",
         "Examples:",
         "  floe group describe billing",
         "  floe group describe billing --json | jq '.partitions[].lagMillis'",
+        "  floe group describe workers --configs",
       })
   public static final class Describe implements Runnable {
     @Mixin HelpOption help = new HelpOption();
@@ -121,16 +132,31 @@ public final class GroupCommand implements Runnable {
     @Option(names = "--members", description = "Show the members instead of the lag.")
     boolean isMembers;
 
+    @Option(
+        names = "--configs",
+        description = "Show all settings instead of the lag. The group need not exist yet.")
+    boolean isConfigs;
+
     @Option(names = "--json", description = "Print one JSON object: state, members, partitions.")
     boolean isJson;
 
     @Override
     public void run() {
+      if (isConfigs) {
+        printConfigs();
+        return;
+      }
       try (ClusterConnection log = node.connect();
           StandardOutput out = StandardOutput.open()) {
-        GroupDescription found = log.groups().describe(group);
+        ShareGroupReport share = null;
+        if (log.groups().isShareGroup("describe group " + group, group)) {
+          try (GroupRouteClient routes = new GroupRouteClient(node, group)) {
+            share = routes.describe();
+          }
+        }
+        GroupDescription found = share == null ? log.groups().describe(group) : share.description();
         if (isJson) {
-          writeJson(out, found);
+          writeJson(out, found, share);
           return;
         }
         out.line(
@@ -145,7 +171,34 @@ public final class GroupCommand implements Runnable {
                 + (found.members().size() == 1 ? " member" : " members")
                 + ", coordinator "
                 + found.coordinator());
-        (isMembers ? members(found) : progress(found)).lines().forEach(out::line);
+        if (isMembers) {
+          members(found).lines().forEach(out::line);
+        } else {
+          (share == null ? progress(found).lines() : share.lines()).forEach(out::line);
+        }
+      }
+    }
+
+    private void printConfigs() {
+      if (isMembers) {
+        throw CommandFailure.usage("--configs cannot be combined with --members");
+      }
+      try (GroupRouteClient routes = new GroupRouteClient(node, group);
+          StandardOutput out = StandardOutput.open()) {
+        GroupJson.Settings settings = routes.settings();
+        if (isJson) {
+          out.write(io.floe.http.rest.Json.write(settings));
+          out.write('\n');
+          return;
+        }
+        TextTable table = new TextTable("config", "value", "source");
+        for (GroupJson.Setting setting : settings.configs()) {
+          table.row(
+              setting.name(),
+              Objects.requireNonNullElse(setting.value(), "-"),
+              setting.set() ? "group" : "default");
+        }
+        table.lines().forEach(out::line);
       }
     }
 
@@ -189,6 +242,11 @@ public final class GroupCommand implements Runnable {
     }
 
     public static void writeJson(StandardOutput out, GroupDescription found) {
+      writeJson(out, found, null);
+    }
+
+    private static void writeJson(
+        StandardOutput out, GroupDescription found, @Nullable ShareGroupReport share) {
       Json.line(
           out,
           json -> {
@@ -202,10 +260,18 @@ public final class GroupCommand implements Runnable {
             }
             json.writeEndArray();
             json.writeArrayFieldStart("partitions");
-            for (GroupDescription.Progress progress : found.progress()) {
-              write(json, progress);
+            for (int row = 0; row < found.progress().size(); row++) {
+              json.writeStartObject();
+              write(json, found.progress().get(row));
+              if (share != null) {
+                share.writeQueue(json, row);
+              }
+              json.writeEndObject();
             }
             json.writeEndArray();
+            if (share != null) {
+              share.writeConfigs(json);
+            }
           });
     }
 
@@ -222,7 +288,6 @@ public final class GroupCommand implements Runnable {
 
     private static void write(JsonGenerator json, GroupDescription.Progress progress)
         throws IOException {
-      json.writeStartObject();
       json.writeStringField("topic", progress.topic());
       json.writeNumberField("partition", progress.partition());
       Json.known(json, "committed", progress.committed());
@@ -231,7 +296,6 @@ public final class GroupCommand implements Runnable {
       Json.known(json, "lag", progress.lagRecords());
       Json.known(json, "lagMillis", progress.lagMillis());
       json.writeStringField("member", progress.member());
-      json.writeEndObject();
     }
   }
 
@@ -246,9 +310,12 @@ public final class GroupCommand implements Runnable {
         "  floe group reset billing --topic orders --to 2026-01-31T12:00:00Z",
         "  floe group reset billing --topic orders --to 2h      # two hours ago",
         "  floe group reset billing --topic orders --partition 2 --to 1500",
+        "  floe group reset workers --topic jobs --to earliest --share",
         "",
         "An offset outside the log becomes the log's start or end, with a warning.",
-        "A group that does not exist is created.",
+        "A group that does not exist is created: a consumer group, unless --share is",
+        "given. A share group delivers every record from its new start offset on,",
+        "including those that it had finished.",
       })
   static final class Reset implements Runnable {
     @Mixin HelpOption help = new HelpOption();
@@ -275,6 +342,9 @@ public final class GroupCommand implements Runnable {
         description = ConsumeFrom.HELP + ".")
     ConsumeFrom to = ConsumeFrom.parse("latest");
 
+    @Option(names = "--share", description = "If the group does not exist, create a share group.")
+    boolean isShareGroup;
+
     @Option(names = "--dry-run", description = "Only show what would change.")
     boolean isDryRun;
 
@@ -286,8 +356,7 @@ public final class GroupCommand implements Runnable {
       to.echo("--to", Terminal.standardError());
       try (ClusterConnection log = node.connect();
           StandardOutput out = StandardOutput.open()) {
-        List<GroupReset> resets =
-            log.groups().reset(group, topic, partitions, to.start(), isDryRun);
+        List<GroupReset> resets = reset(log);
         resets.forEach(this::warnIfOutside);
         if (isJson) {
           resets.forEach(reset -> json(out, reset));
@@ -305,6 +374,15 @@ public final class GroupCommand implements Runnable {
         if (isDryRun) {
           out.line("nothing was changed (--dry-run)");
         }
+      }
+    }
+
+    private List<GroupReset> reset(ClusterConnection log) {
+      if (!isShareGroup && !log.groups().isShareGroup("reset group " + group, group)) {
+        return log.groups().reset(group, topic, partitions, to.start(), isDryRun);
+      }
+      try (GroupRouteClient routes = new GroupRouteClient(node, group)) {
+        return routes.reset(topic, partitions, to.start(), isDryRun);
       }
     }
 
@@ -360,7 +438,8 @@ public final class GroupCommand implements Runnable {
     @Option(
         names = "--topic",
         paramLabel = "TOPIC",
-        description = "Delete only the offsets of this topic; no member may subscribe to it.")
+        description =
+            "Delete only the offsets of this topic; no member may subscribe to it, and a share group must have no members.")
     @Nullable String topic;
 
     @Override
@@ -371,9 +450,19 @@ public final class GroupCommand implements Runnable {
           log.groups().delete(group);
           out.line("deleted group " + group);
         } else {
-          log.groups().deleteOffsets(group, topic);
+          deleteOffsets(log, topic);
           out.line("deleted the offsets of group " + group + " for topic " + topic);
         }
+      }
+    }
+
+    private void deleteOffsets(ClusterConnection log, String topic) {
+      if (!log.groups().isShareGroup("delete offsets of group " + group, group)) {
+        log.groups().deleteOffsets(group, topic);
+        return;
+      }
+      try (GroupRouteClient routes = new GroupRouteClient(node, group)) {
+        routes.deleteOffsets(topic);
       }
     }
   }

@@ -27,6 +27,8 @@ import org.apache.kafka.clients.admin.StreamsGroupSubtopologyDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.InvalidGroupIdException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.jspecify.annotations.Nullable;
 
 /// Consumer groups of a running cluster, for tools.
@@ -57,6 +59,29 @@ public final class GroupAdmin {
         group.groupId(),
         group.type().map(type -> type.toString().toLowerCase(Locale.ROOT)).orElse("unknown"),
         group.groupState().map(Object::toString).orElse("Unknown"));
+  }
+
+  /// Whether a share group has this id. The other methods do not cover share groups, apart from
+  /// [#list] and [#delete].
+  ///
+  /// @param action for the message of a failure, such as `reset group g`
+  public boolean isShareGroup(String action, String group) {
+    try {
+      RemoteFailures.await(
+          action, admin.describeShareGroups(List.of(group)).describedGroups().get(group));
+      return true;
+    } catch (RemoteException e) {
+      if (isNoSuchGroup(e)
+          || e.kind() == Kind.UNSUPPORTED
+          || e.getCause() instanceof InvalidGroupIdException) {
+        return false;
+      }
+      // The group exists, and a member reads a topic that this user may not describe.
+      if (e.getCause() instanceof TopicAuthorizationException) {
+        return true;
+      }
+      throw e;
+    }
   }
 
   /// A group with its members and its lag.

@@ -27,6 +27,8 @@ public record GroupDescription(
       SortedSet<GroupPartition> assignment) {}
 
   /// A group's position in a partition. The start and end are null if its leader did not answer.
+  ///
+  /// @param memberId null in a share group, whose members share partitions
   public record PartitionLag(
       GroupPartition partition,
       @Nullable Long committedOffset,

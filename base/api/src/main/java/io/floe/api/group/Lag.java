@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// is committed. There is no lag in a partition if only markers, aborted records and compacted
 /// offsets follow the position.
 ///
+/// A share group's position is its start offset, and the records that it has finished above it do
+/// not count. It has no lag in a partition without a start offset.
+///
 /// @param records the offsets from the position to the high watermark, added up
 /// @param millis the age of the next record to read, where that is greatest; 0 without lag
 public record Lag(@Nullable Long records, @Nullable Long millis) {

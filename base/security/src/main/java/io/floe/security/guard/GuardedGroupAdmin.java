@@ -1,26 +1,34 @@
 package io.floe.security.guard;
 
+import static io.floe.model.security.AclOperation.ALTER_CONFIGS;
 import static io.floe.model.security.AclOperation.DELETE;
 import static io.floe.model.security.AclOperation.DESCRIBE;
+import static io.floe.model.security.AclOperation.DESCRIBE_CONFIGS;
 import static io.floe.model.security.AclOperation.READ;
 
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
+import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.group.GroupAdmin;
 import io.floe.api.group.GroupDescription;
 import io.floe.api.group.GroupDescription.Member;
 import io.floe.api.group.GroupListing;
 import io.floe.api.group.GroupPartition;
+import io.floe.api.group.GroupSetting;
 import io.floe.api.group.GroupSummary;
 import io.floe.api.group.Lag;
 import io.floe.api.group.OffsetChange;
 import io.floe.api.group.OffsetReset;
 import io.floe.api.security.Access;
+import io.floe.api.share.QueueStatus;
 import io.floe.model.NodeId;
 import io.floe.model.security.Resource;
 import io.floe.security.guard.Guard.Change;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -90,8 +98,65 @@ final class GuardedGroupAdmin implements GroupAdmin {
   }
 
   @Override
+  public CompletionStage<Map<GroupPartition, Optional<QueueStatus>>> queues(
+      Caller caller, String groupId, List<GroupPartition> partitions) {
+    return guard
+        .need(caller, DESCRIBE, Resource.group(groupId))
+        .then(() -> admin.queues(caller, groupId, partitions))
+        .thenApply(
+            queues -> {
+              Map<GroupPartition, Optional<QueueStatus>> shown = new HashMap<>(queues);
+              shown.keySet().removeIf(partition -> !guard.mayDescribe(caller, partition.topic()));
+              shown.replaceAll(
+                  (partition, queue) -> queue.map(each -> visible(caller, partition, each)));
+              return shown;
+            });
+  }
+
+  @Override
+  public CompletionStage<List<GroupSetting>> configs(Caller caller, String groupId) {
+    return guard
+        .need(caller, DESCRIBE_CONFIGS, Resource.group(groupId))
+        .then(() -> admin.configs(caller, groupId));
+  }
+
+  /// [GuardedAdmin#alterGroupConfigs] stores the change, and audits it.
+  @Override
+  public CompletionStage<AdminResult> alterConfigs(
+      Caller caller, String groupId, List<ConfigUpdate> updates, boolean isDryRun) {
+    return guard
+        .need(caller, ALTER_CONFIGS, Resource.group(groupId))
+        .then(() -> admin.alterConfigs(caller, groupId, updates, isDryRun));
+  }
+
+  @Override
   public CompletionStage<List<OffsetChange>> resetOffsets(
       Caller caller, String groupId, List<OffsetReset> resets, boolean isDryRun) {
+    return reset(
+        caller,
+        groupId,
+        resets,
+        isDryRun,
+        () -> admin.resetOffsets(caller, groupId, resets, isDryRun));
+  }
+
+  @Override
+  public CompletionStage<List<OffsetChange>> resetShareOffsets(
+      Caller caller, String groupId, List<OffsetReset> resets, boolean isDryRun) {
+    return reset(
+        caller,
+        groupId,
+        resets,
+        isDryRun,
+        () -> admin.resetShareOffsets(caller, groupId, resets, isDryRun));
+  }
+
+  private CompletionStage<List<OffsetChange>> reset(
+      Caller caller,
+      String groupId,
+      List<OffsetReset> resets,
+      boolean isDryRun,
+      Supplier<CompletionStage<List<OffsetChange>>> operation) {
     Resource group = Resource.group(groupId);
     Stream<String> named = resets.stream().map(OffsetReset::topic).filter(Objects::nonNull);
     String detail =
@@ -105,10 +170,11 @@ final class GuardedGroupAdmin implements GroupAdmin {
                 change(
                     guard.needOnTopics(caller, READ, unnamed),
                     new Change(caller, "reset-offsets", group, isDryRun, detail),
-                    () -> admin.resetOffsets(caller, groupId, resets, isDryRun)));
+                    operation));
   }
 
-  /// The topics that resets without a topic stand for.
+  /// The topics that resets without a topic stand for. Those of a share group include the ones in
+  /// which it has no start offset yet.
   private CompletionStage<Stream<String>> unnamedTopics(
       Caller caller, String groupId, List<OffsetReset> resets) {
     if (guard.isExempt(caller) || resets.stream().allMatch(reset -> reset.topic() != null)) {
@@ -119,7 +185,8 @@ final class GuardedGroupAdmin implements GroupAdmin {
         .thenApply(
             group ->
                 group.partitions().stream()
-                    .filter(each -> each.committedOffset() != null)
+                    .filter(
+                        each -> group.summary().isShareGroup() || each.committedOffset() != null)
                     .map(each -> each.partition().topic()));
   }
 
@@ -159,7 +226,16 @@ final class GuardedGroupAdmin implements GroupAdmin {
   private GroupSummary visible(Caller caller, GroupSummary group) {
     SortedMap<String, Lag> lags = new TreeMap<>(group.lagByTopic());
     lags.keySet().removeIf(topic -> !guard.mayDescribe(caller, topic));
-    return new GroupSummary(group.id(), group.type(), group.state(), group.memberCount(), lags);
+    return new GroupSummary(
+        group.id(), group.type(), group.state(), group.memberCount(), lags, group.hasAllTopics());
+  }
+
+  /// Keys are record data.
+  private QueueStatus visible(Caller caller, GroupPartition partition, QueueStatus queue) {
+    return queue.keys().isEmpty()
+            || guard.access().allows(caller, READ, Resource.topic(partition.topic()))
+        ? queue
+        : new QueueStatus(queue.records(), Map.of(), queue.problem());
   }
 
   private Member visible(Caller caller, Member member) {

@@ -34,6 +34,7 @@ import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.security.AccessDeniedException;
+import io.floe.api.share.QueueStatus;
 import io.floe.api.transaction.Transactions;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -42,6 +43,7 @@ import io.floe.model.security.Acl;
 import io.floe.model.security.Resource;
 import io.floe.model.security.ScramCredential;
 import io.floe.model.security.ScramMechanism;
+import io.floe.model.share.ShareStatus;
 import io.floe.model.transaction.ProducerIdentity;
 import io.floe.model.transaction.TransactionDescription;
 import io.floe.model.transaction.TransactionState;
@@ -49,6 +51,7 @@ import io.floe.security.audit.AuditLog;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -118,6 +121,42 @@ class GuardFiltersTest {
             node.secured.groups().committed(ALICE, OffsetQuery.all("billing")))
         .map(stage -> get(stage).toString())
         .toList();
+  }
+
+  @Test
+  void theKeysOfBlockersNeedReadOnTheirTopic() {
+    start("enforce");
+    ShareStatus records = new ShareStatus(0, 0, 1, 0, 1, 0, false, List.of());
+    Optional<QueueStatus> queue =
+        Optional.of(new QueueStatus(records, Map.of(0L, new byte[1]), null));
+    node.results.put("GroupAdmin.queues", Map.of(BOTH.get(0), queue, BOTH.get(1), queue));
+    GroupAdmin groups = node.secured.groups().admin();
+
+    node.allowOnly(DESCRIBE, GROUP, TOPIC);
+    assertThat(get(groups.queues(ALICE, "billing", BOTH)))
+        .isEqualTo(Map.of(BOTH.get(0), Optional.of(new QueueStatus(records, Map.of(), null))));
+
+    node.allowOnly(READ, GROUP, TOPIC);
+    assertThat(get(groups.queues(ALICE, "billing", BOTH))).isEqualTo(Map.of(BOTH.get(0), queue));
+  }
+
+  @Test
+  void resettingAllOfAShareGroupNeedsReadOnTopicsWithoutAStartOffsetToo() {
+    start("enforce");
+    node.results.put(
+        "GroupAdmin.describe",
+        new GroupDescription(
+            new GroupSummary("billing", GroupSummary.SHARE, "Empty", 0, new TreeMap<>()),
+            null,
+            List.of(),
+            List.of(new GroupDescription.PartitionLag(BOTH.get(1), null, 0L, 1L, Lag.NONE, null))));
+    node.allowOnly(READ, GROUP, TOPIC);
+    List<OffsetReset> all = List.of(new OffsetReset(null, null, new OffsetReset.Earliest()));
+
+    assertThat(node.secured.groups().admin().resetOffsets(ALICE, "billing", all, true))
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withCauseInstanceOf(AccessDeniedException.class);
   }
 
   @Test

@@ -450,6 +450,26 @@ class GuardRulesTest {
               .needs(READ, TOPIC)
               .audits("reset-offsets"),
           new Rule(
+                  "GroupAdmin.resetShareOffsets",
+                  a ->
+                      a.groups()
+                          .resetShareOffsets(
+                              a.me,
+                              "billing",
+                              List.of(new OffsetReset("orders", null, new OffsetReset.Latest())),
+                              false))
+              .needs(READ, GROUP)
+              .needs(READ, TOPIC)
+              .audits("reset-offsets"),
+          new Rule("GroupAdmin.queues", a -> a.groups().queues(a.me, "billing", List.of()))
+              .needs(DESCRIBE, GROUP),
+          new Rule("GroupAdmin.configs", a -> a.groups().configs(a.me, "billing"))
+              .needs(DESCRIBE_CONFIGS, GROUP),
+          new Rule(
+                  "GroupAdmin.alterConfigs",
+                  a -> a.groups().alterConfigs(a.me, "billing", List.of(), false))
+              .needs(ALTER_CONFIGS, GROUP),
+          new Rule(
                   "GroupAdmin.deleteOffsets",
                   a -> a.groups().deleteOffsets(a.me, "billing", "orders", null, false))
               .needs(DELETE, GROUP)

@@ -129,8 +129,10 @@ final class RecordingNode implements LogService, AutoCloseable {
     results.put("Groups.heartbeat", new Membership("m", 1, 1, null));
     GroupSummary group = new GroupSummary("billing", "consumer", "Empty", 0, new TreeMap<>());
     results.put("GroupAdmin.describe", new GroupDescription(group, null, List.of(), List.of()));
+    results.put("GroupAdmin.queues", Map.of());
+    results.put("GroupAdmin.configs", List.of());
     results.put("GroupAdmin.list", new GroupListing(new TreeSet<>(), List.of()));
-    for (String change : List.of("resetOffsets", "deleteOffsets", "delete")) {
+    for (String change : List.of("resetOffsets", "resetShareOffsets", "deleteOffsets", "delete")) {
       results.put("GroupAdmin." + change, List.of());
     }
     Config config =

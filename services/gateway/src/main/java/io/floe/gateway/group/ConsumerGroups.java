@@ -184,7 +184,7 @@ public final class ConsumerGroups implements AutoCloseable {
         .withGroupCoordinatorMetrics(
             new GroupCoordinatorMetrics(new com.yammer.metrics.core.MetricsRegistry(), metrics))
         .withGroupConfigManager(configs.manager())
-        .withPersister(new SharePersister(shareStates, stateTopic))
+        .withPersister(persister())
         .withAuthorizerPlugin(
             access.isOn() ? Optional.of(RegexAuthorizer.plugin(access, metrics)) : Optional.empty())
         .withPartitionMetadataClient(new EndOffsets(log, node.peers()))
@@ -253,6 +253,14 @@ public final class ConsumerGroups implements AutoCloseable {
   /// The share partitions that this node leads.
   public SharePartitions sharePartitions() {
     return sharePartitions;
+  }
+
+  SharePersister persister() {
+    return new SharePersister(shareStates, stateTopic);
+  }
+
+  GroupConfigChanges configChanges() {
+    return new GroupConfigChanges(log, node.admin(), configs);
   }
 
   /// Null until the topic of the share groups' state exists.

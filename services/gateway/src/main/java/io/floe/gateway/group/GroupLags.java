@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /// One measurement of the lag of some groups.
 final class GroupLags {
@@ -67,14 +68,35 @@ final class GroupLags {
 
   GroupSummary summary(StoredGroup group) {
     SortedMap<String, Lag> lags = new TreeMap<>();
-    group.offsets().forEach((topic, offsets) -> lags.put(topic, lagIn(topic).lag(offsets)));
+    ShareProgress share = group.share();
+    group
+        .offsets()
+        .forEach(
+            (topic, offsets) ->
+                lags.put(
+                    topic,
+                    share == null ? lagIn(topic).lag(offsets) : shareLag(share, topic, offsets)));
     Roster roster = group.roster();
     return new GroupSummary(
-        roster.id(), roster.type(), roster.state(), roster.members().size(), lags);
+        roster.id(),
+        roster.type(),
+        roster.state(),
+        roster.members().size(),
+        lags,
+        share == null || share.hasAllTopics());
+  }
+
+  private Lag shareLag(ShareProgress share, String name, Map<Integer, Long> startOffsets) {
+    TopicLag topic = lagIn(name);
+    return IntStream.range(0, topic.partitionCount())
+        .mapToObj(
+            index -> share.lag(new GroupPartition(name, index), startOffsets.get(index), topic))
+        .reduce(Lag.NONE, Lag::plus);
   }
 
   GroupDescription description(StoredGroup group) {
     Roster roster = group.roster();
+    ShareProgress share = group.share();
     Map<GroupPartition, String> owners = new HashMap<>();
     for (GroupDescription.Member member : roster.members()) {
       member.assignment().forEach(partition -> owners.put(partition, member.id()));
@@ -92,8 +114,10 @@ final class GroupLags {
                 committed,
                 range == null ? null : range.startOffset(),
                 range == null ? null : range.endOffset(),
-                topic.lag(index, committed),
-                owners.get(partition)));
+                share == null
+                    ? topic.lag(index, committed)
+                    : share.lag(partition, committed, topic),
+                share == null ? owners.get(partition) : null));
       }
     }
     return new GroupDescription(summary(group), roster.assignor(), roster.members(), partitions);

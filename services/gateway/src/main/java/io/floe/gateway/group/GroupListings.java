@@ -93,8 +93,11 @@ final class GroupListings {
     if (topic != null) {
       Map<Integer, OffsetsLog.Elected> elections = confirmedElections(topic);
       Map<Integer, List<StoredGroup>> stored = read(elections, topic, state);
-      List<StoredGroup> all = stored.values().stream().flatMap(List::stream).toList();
-      GroupLags lags = GroupLags.measure(all, state, leaders, budget);
+      Map<String, StoredGroup> shares = reader.shareProgress(all(stored), state, budget);
+      stored.replaceAll(
+          (_, ofShard) ->
+              ofShard.stream().map(each -> shares.getOrDefault(each.roster().id(), each)).toList());
+      GroupLags lags = GroupLags.measure(all(stored), state, leaders, budget);
       elections.forEach(
           (index, election) -> {
             List<StoredGroup> ofShard = stored.get(index);
@@ -104,6 +107,10 @@ final class GroupListings {
           });
     }
     return new Snapshot(shards, startNanos);
+  }
+
+  private static List<StoredGroup> all(Map<Integer, List<StoredGroup>> stored) {
+    return stored.values().stream().flatMap(List::stream).toList();
   }
 
   private Map<Integer, OffsetsLog.Elected> confirmedElections(TopicRecord topic) {

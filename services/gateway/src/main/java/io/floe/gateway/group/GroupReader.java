@@ -4,12 +4,15 @@ import io.floe.api.group.GroupAdminException;
 import io.floe.api.group.GroupAdminException.Reason;
 import io.floe.api.group.GroupDescription.Member;
 import io.floe.api.group.GroupPartition;
+import io.floe.api.group.GroupSummary;
 import io.floe.gateway.group.StoredGroup.Roster;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicRecord;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -37,9 +40,11 @@ final class GroupReader {
   private static final int TIMEOUT_SECONDS = 10;
 
   private final ConsumerGroups groups;
+  private final ShareProgressReader shares;
 
   GroupReader(ConsumerGroups groups) {
     this.groups = groups;
+    shares = new ShareProgressReader(groups);
   }
 
   /// Whether this node has loaded a partition of the offsets topic, and a quorum confirms that it
@@ -72,10 +77,26 @@ final class GroupReader {
       return null;
     }
     check(await(confirm(id)).errorCode());
-    return read(List.of(id), state).stream().findAny().orElse(null);
+    StoredGroup group = read(List.of(id), state).stream().findAny().orElse(null);
+    if (group == null || group.share() == null) {
+      return group;
+    }
+    group =
+        shares.read(group, state, System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS));
+    if (ShareProgress.UNKNOWN.equals(group.share())) {
+      throw shareStateUnavailable();
+    }
+    return group;
   }
 
-  /// Those of the groups that exist, without a confirmation of this node's leadership.
+  /// See [ShareProgressReader#read(List, MetadataState, Duration)].
+  Map<String, StoredGroup> shareProgress(
+      List<StoredGroup> all, MetadataState state, Duration budget) {
+    return shares.read(all, state, budget);
+  }
+
+  /// Those of the groups that exist, without a confirmation of this node's leadership, and without
+  /// the progress of share groups.
   List<StoredGroup> read(List<String> ids, MetadataState state) {
     List<StoredGroup> found = new ArrayList<>();
     for (List<String> chunk : ids.stream().gather(Gatherers.windowFixed(CHUNK)).toList()) {
@@ -106,6 +127,12 @@ final class GroupReader {
     }
     RequestContext streams = context(ApiKeys.STREAMS_GROUP_DESCRIBE);
     for (var group : await(service.streamsGroupDescribe(streams, List.copyOf(left), false))) {
+      if (exists(group.errorCode()) && left.remove(group.groupId())) {
+        rosters.add(Rosters.of(group, state));
+      }
+    }
+    RequestContext share = context(ApiKeys.SHARE_GROUP_DESCRIBE);
+    for (var group : await(service.shareGroupDescribe(share, List.copyOf(left)))) {
       if (exists(group.errorCode())) {
         rosters.add(Rosters.of(group, state));
       }
@@ -139,7 +166,8 @@ final class GroupReader {
         offsets.computeIfAbsent(assigned.topic(), _ -> new TreeMap<>());
       }
     }
-    return new StoredGroup(roster, offsets);
+    return new StoredGroup(
+        roster, offsets, roster.type().equals(GroupSummary.SHARE) ? ShareProgress.UNKNOWN : null);
   }
 
   private static boolean exists(short errorCode) {
@@ -169,6 +197,11 @@ final class GroupReader {
   private static GroupAdminException unavailable(Object cause) {
     return new GroupAdminException(
         Reason.UNAVAILABLE, "the group coordinator is loading or being replaced (" + cause + ")");
+  }
+
+  static GroupAdminException shareStateUnavailable() {
+    return new GroupAdminException(
+        Reason.UNAVAILABLE, "the share coordinator of the group is loading or being replaced");
   }
 
   static RequestContext context(ApiKeys api) {

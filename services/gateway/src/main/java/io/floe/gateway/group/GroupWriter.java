@@ -19,9 +19,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
@@ -44,16 +53,15 @@ final class GroupWriter {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final ConsumerGroups groups;
-  private final Groups anyCoordinator;
+  private final NodeGroups anyCoordinator;
 
-  GroupWriter(ConsumerGroups groups, Groups anyCoordinator) {
+  GroupWriter(ConsumerGroups groups, NodeGroups anyCoordinator) {
     this.groups = groups;
     this.anyCoordinator = anyCoordinator;
   }
 
   void commit(Caller caller, String groupId, List<OffsetChange> changes) {
-    // The first commit of a cluster creates the offsets topic, which then needs a coordinator.
-    long retryUntilNanos = System.nanoTime() + (groups.hasTopic() ? 0 : FIRST_ELECTION_NANOS);
+    long retryUntilNanos = retryUntilNanos();
     inParts(
         groupId,
         changes,
@@ -63,18 +71,24 @@ final class GroupWriter {
             offsets.put(
                 change.partition(), CommittedOffset.of(Objects.requireNonNull(change.after())));
           }
+          OffsetCommit commit = OffsetCommit.plain(groupId, offsets);
           CommitResult result =
-              commit(caller, OffsetCommit.plain(groupId, offsets), retryUntilNanos);
+              repeat(() -> anyCoordinator.commit(caller, commit), retryUntilNanos);
           if (!result.refused().isEmpty()) {
             throw outcomeUnknown(result.refused().size() + " partitions no longer exist");
           }
         });
   }
 
-  private CommitResult commit(Caller caller, OffsetCommit commit, long retryUntilNanos) {
+  /// The first reset of a cluster creates the offsets topic, which then needs a coordinator.
+  private long retryUntilNanos() {
+    return System.nanoTime() + (groups.hasTopic() ? 0 : FIRST_ELECTION_NANOS);
+  }
+
+  private static <T> T repeat(Supplier<CompletionStage<T>> request, long retryUntilNanos) {
     while (true) {
       try {
-        return anyCoordinator.commit(caller, commit).toCompletableFuture().join();
+        return request.get().toCompletableFuture().join();
       } catch (CompletionException e) {
         if (!(e.getCause() instanceof GroupException failure)) {
           throw e;
@@ -119,6 +133,62 @@ final class GroupWriter {
               .flatMap(each -> each.partitions().stream())
               .forEach(partition -> check(groupId, partition.errorCode()));
         });
+  }
+
+  /// Each partition is written on its own, so a failure may leave some of them changed.
+  void resetShareGroup(String groupId, List<OffsetChange> changes) {
+    AlterShareGroupOffsetsRequestData request =
+        new AlterShareGroupOffsetsRequestData().setGroupId(groupId);
+    for (OffsetChange change : changes) {
+      String name = change.partition().topic();
+      AlterShareGroupOffsetsRequestTopic topic = request.topics().find(name);
+      if (topic == null) {
+        topic = new AlterShareGroupOffsetsRequestTopic().setTopicName(name);
+        request.topics().add(topic);
+      }
+      topic
+          .partitions()
+          .add(
+              new AlterShareGroupOffsetsRequestPartition()
+                  .setPartitionIndex(change.partition().index())
+                  .setStartOffset(Objects.requireNonNull(change.after())));
+    }
+    var response = repeat(() -> send(request), retryUntilNanos());
+    check(groupId, response.errorCode());
+    response.responses().stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .forEach(partition -> check(groupId, partition.errorCode()));
+  }
+
+  private CompletionStage<AlterShareGroupOffsetsResponseData> send(
+      AlterShareGroupOffsetsRequestData request) {
+    return anyCoordinator
+        .ask(request.groupId(), ShareRpc.RESET, request)
+        .thenApply(AlterShareGroupOffsetsResponseData.class::cast)
+        .thenApply(
+            response -> {
+              if (Errors.forCode(response.errorCode()).exception() instanceof RetriableException) {
+                throw new GroupException(
+                    GroupError.COORDINATOR_UNAVAILABLE,
+                    Errors.forCode(response.errorCode()).name());
+              }
+              return response;
+            });
+  }
+
+  void deleteShareOffsets(String groupId, String topic) {
+    DeleteShareGroupOffsetsRequestData request =
+        new DeleteShareGroupOffsetsRequestData()
+            .setGroupId(groupId)
+            .setTopics(List.of(new DeleteShareGroupOffsetsRequestTopic().setTopicName(topic)));
+    var response =
+        await(
+            groups
+                .service()
+                .deleteShareGroupOffsets(
+                    GroupReader.context(ApiKeys.DELETE_SHARE_GROUP_OFFSETS), request));
+    check(groupId, response.errorCode());
+    response.responses().forEach(each -> check(groupId, each.errorCode()));
   }
 
   void delete(String groupId) {

@@ -1,21 +1,25 @@
 package io.floe.gateway.group;
 
 import io.floe.api.Caller;
+import io.floe.api.admin.AdminResult;
+import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.group.GroupAdmin;
 import io.floe.api.group.GroupAdminException;
 import io.floe.api.group.GroupAdminException.Reason;
 import io.floe.api.group.GroupDescription;
 import io.floe.api.group.GroupListing;
 import io.floe.api.group.GroupPartition;
-import io.floe.api.group.Groups;
+import io.floe.api.group.GroupSetting;
 import io.floe.api.group.OffsetChange;
 import io.floe.api.group.OffsetReset;
 import io.floe.api.log.MetadataView;
 import io.floe.api.peer.PeerRpc;
+import io.floe.api.share.QueueStatus;
 import io.floe.gateway.lag.Leaders;
 import io.floe.gateway.lag.Lookup;
 import io.floe.gateway.walrus.GroupCursorStore;
 import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.TopicNames;
@@ -23,12 +27,16 @@ import io.floe.model.metadata.TopicRecord;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.kafka.common.requests.ApiError;
 import org.jspecify.annotations.Nullable;
 
 /// The [GroupAdmin] of a node. Each operation blocks a virtual thread of its own.
@@ -45,14 +53,17 @@ final class NodeGroupAdmin implements GroupAdmin {
   private final GroupReader reader;
   private final GroupWriter writer;
   private final GroupListings listings;
+  private final QueueStatuses queues;
 
-  NodeGroupAdmin(MetadataView log, PeerRpc peers, ConsumerGroups groups, Groups anyCoordinator) {
+  NodeGroupAdmin(
+      MetadataView log, PeerRpc peers, ConsumerGroups groups, NodeGroups anyCoordinator) {
     this.log = log;
     this.groups = groups;
     leaders = new Leaders(log, peers);
     reader = new GroupReader(groups);
     writer = new GroupWriter(groups, anyCoordinator);
     listings = new GroupListings(log, groups, reader, leaders);
+    queues = new QueueStatuses(log, peers);
   }
 
   GroupListings listings() {
@@ -91,19 +102,47 @@ final class NodeGroupAdmin implements GroupAdmin {
   }
 
   @Override
+  public CompletionStage<Map<GroupPartition, Optional<QueueStatus>>> queues(
+      Caller caller, String groupId, List<GroupPartition> partitions) {
+    return run(
+        state -> {
+          requireWritable(groupId);
+          Map<PartitionId, GroupPartition> ids = new HashMap<>();
+          for (GroupPartition partition : partitions) {
+            TopicRecord topic = state.topic(partition.topic());
+            if (topic != null) {
+              ids.put(new PartitionId(topic.id(), partition.index()), partition);
+            }
+          }
+          Map<GroupPartition, Optional<QueueStatus>> found = new HashMap<>();
+          queues
+              .ask(groupId, ids.keySet())
+              .forEach((id, queue) -> found.put(Objects.requireNonNull(ids.get(id)), queue));
+          return found;
+        });
+  }
+
+  @Override
+  public CompletionStage<List<GroupSetting>> configs(Caller caller, String groupId) {
+    return run(_ -> groups.configChanges().settings(groupId));
+  }
+
+  @Override
+  public CompletionStage<AdminResult> alterConfigs(
+      Caller caller, String groupId, List<ConfigUpdate> updates, boolean isDryRun) {
+    return groups.configChanges().alterKnown(caller, groupId, updates, isDryRun);
+  }
+
+  @Override
   public CompletionStage<List<OffsetChange>> resetOffsets(
       Caller caller, String groupId, List<OffsetReset> resets, boolean isDryRun) {
     return run(
         state -> {
-          requireWritable(groupId);
-          boolean namesTopics = resets.stream().allMatch(reset -> reset.topic() != null);
-          StoredGroup group = namesTopics ? reader.find(groupId, state) : existing(groupId, state);
-          if (group != null) {
-            requireEmpty(group);
+          StoredGroup group = toReset(groupId, resets, state);
+          if (group != null && group.share() != null) {
+            return resetShareGroup(groupId, group, resets, isDryRun, state);
           }
-          ResetPlan plan = new ResetPlan(resets, group == null ? Map.of() : group.offsets(), state);
-          List<OffsetChange> changes =
-              plan.changes(leaders.ask(Lookup.OFFSET_AT_TIMESTAMP, plan.lookups(), RESET_BUDGET));
+          List<OffsetChange> changes = plan(resets, group, null, state);
           if (groupId.equals(GroupCursorStore.GROUP)
               && changes.stream().anyMatch(change -> change.partition().index() != 0)) {
             throw new GroupAdminException(
@@ -115,6 +154,61 @@ final class NodeGroupAdmin implements GroupAdmin {
   }
 
   @Override
+  public CompletionStage<List<OffsetChange>> resetShareOffsets(
+      Caller caller, String groupId, List<OffsetReset> resets, boolean isDryRun) {
+    return run(
+        state -> {
+          StoredGroup group = toReset(groupId, resets, state);
+          if (group == null ? groupId.equals(GroupCursorStore.GROUP) : group.share() == null) {
+            throw new GroupAdminException(
+                Reason.INVALID_REQUEST, "group " + quote(groupId) + " is not a share group");
+          }
+          return resetShareGroup(groupId, group, resets, isDryRun, state);
+        });
+  }
+
+  /// Null if the reset creates the group.
+  private @Nullable StoredGroup toReset(
+      String groupId, List<OffsetReset> resets, MetadataState state) {
+    requireWritable(groupId);
+    boolean namesTopics = resets.stream().allMatch(reset -> reset.topic() != null);
+    StoredGroup group = namesTopics ? reader.find(groupId, state) : existing(groupId, state);
+    if (group != null) {
+      requireEmpty(group);
+      requireReadable(group);
+    }
+    return group;
+  }
+
+  private List<OffsetChange> resetShareGroup(
+      String groupId,
+      @Nullable StoredGroup group,
+      List<OffsetReset> resets,
+      boolean isDryRun,
+      MetadataState state) {
+    List<OffsetChange> changes =
+        plan(resets, group, group == null ? ShareProgress.NONE : group.share(), state);
+    ApiError refusal =
+        ShareGroupRules.refusal(
+            state, changes.stream().map(each -> each.partition().topic()).distinct().toList());
+    if (refusal != null) {
+      throw new GroupAdminException(Reason.INVALID_REQUEST, refusal.message());
+    }
+    apply(isDryRun, () -> writer.resetShareGroup(groupId, changes));
+    return changes;
+  }
+
+  private List<OffsetChange> plan(
+      List<OffsetReset> resets,
+      @Nullable StoredGroup group,
+      @Nullable ShareProgress share,
+      MetadataState state) {
+    ResetPlan plan =
+        new ResetPlan(resets, group == null ? Map.of() : group.offsets(), share, state);
+    return plan.changes(leaders.ask(Lookup.OFFSET_AT_TIMESTAMP, plan.lookups(), RESET_BUDGET));
+  }
+
+  @Override
   public CompletionStage<List<OffsetChange>> deleteOffsets(
       Caller caller, String groupId, String topic, @Nullable Integer partition, boolean isDryRun) {
     return run(
@@ -122,6 +216,11 @@ final class NodeGroupAdmin implements GroupAdmin {
           requireWritable(groupId);
           StoredGroup group = existing(groupId, state);
           List<OffsetChange> changes = deletions(group, ResetPlan.select(state, topic, partition));
+          if (group.share() != null) {
+            requireShareOffsets(group, topic, partition);
+            apply(isDryRun, () -> writer.deleteShareOffsets(groupId, topic));
+            return changes;
+          }
           Set<String> subscriptions = group.roster().subscriptions();
           if (subscriptions == null) {
             requireEmpty(group);
@@ -148,6 +247,7 @@ final class NodeGroupAdmin implements GroupAdmin {
         state -> {
           StoredGroup group = existing(groupId, state);
           requireEmpty(group);
+          requireReadable(group);
           List<OffsetChange> changes = new ArrayList<>();
           for (String topic : group.offsets().keySet()) {
             changes.addAll(deletions(group, ResetPlan.select(state, topic, null)));
@@ -200,6 +300,28 @@ final class NodeGroupAdmin implements GroupAdmin {
           count == 1
               ? "the group has 1 active member; stop it first"
               : "the group has " + count + " active members; stop them first");
+    }
+  }
+
+  /// A change reports the offsets that it replaces.
+  private static void requireReadable(StoredGroup group) {
+    ShareProgress share = group.share();
+    if (share != null && !share.isComplete()) {
+      throw GroupReader.shareStateUnavailable();
+    }
+  }
+
+  private static void requireShareOffsets(
+      StoredGroup group, String topic, @Nullable Integer partition) {
+    if (partition != null) {
+      throw new GroupAdminException(
+          Reason.INVALID_REQUEST, "a share group's offsets can only be deleted for a whole topic");
+    }
+    requireEmpty(group);
+    requireReadable(group);
+    if (!group.offsets().containsKey(topic)) {
+      throw new GroupAdminException(
+          Reason.NO_COMMITTED_OFFSET, "the group has no offsets in " + quote(topic));
     }
   }
 

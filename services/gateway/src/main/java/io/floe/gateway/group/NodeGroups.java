@@ -91,6 +91,7 @@ final class NodeGroups implements Groups {
     peers.serve(
         PeerService.GROUPS,
         (from, request, reply) -> new GroupRpc(groups).answer(from, request, reply));
+    QueueStatuses.serve(peers, groups.sharePartitions()::status);
   }
 
   @Override

@@ -26,13 +26,17 @@ import org.jspecify.annotations.Nullable;
 final class ResetPlan {
   private final MetadataState state;
   private final Map<String, SortedMap<Integer, Long>> committed;
+  private final @Nullable ShareProgress share;
   private final SortedMap<GroupPartition, Target> targets = new TreeMap<>();
 
   /// @param committed the group's offsets by topic and partition
+  /// @param share null unless it is a share group
   ResetPlan(
       List<OffsetReset> resets,
       Map<String, SortedMap<Integer, Long>> committed,
+      @Nullable ShareProgress share,
       MetadataState state) {
+    this.share = share;
     this.state = state;
     this.committed = committed;
     resets.forEach(this::add);
@@ -110,9 +114,12 @@ final class ResetPlan {
                 Reason.UNAVAILABLE, "the leader of " + partition + " did not give its offsets");
           }
           long after = target.resolve(position, found, range.startOffset(), range.endOffset());
+          long lagBefore =
+              share == null
+                  ? range.recordsFrom(position)
+                  : share.unfinished(partition, before, range);
           changes.add(
-              new OffsetChange(
-                  partition, before, after, range.recordsFrom(position), range.recordsFrom(after)));
+              new OffsetChange(partition, before, after, lagBefore, range.recordsFrom(after)));
         });
     return changes;
   }

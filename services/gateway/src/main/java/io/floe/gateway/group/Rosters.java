@@ -2,6 +2,7 @@ package io.floe.gateway.group;
 
 import io.floe.api.group.GroupDescription.Member;
 import io.floe.api.group.GroupPartition;
+import io.floe.api.group.GroupSummary;
 import io.floe.gateway.group.StoredGroup.Roster;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicRecord;
@@ -20,11 +21,12 @@ import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.types.SchemaException;
 import org.jspecify.annotations.Nullable;
 
-/// Converts Kafka's descriptions of classic, consumer and streams groups to one form.
+/// Converts Kafka's descriptions of classic, consumer, streams and share groups to one form.
 final class Rosters {
   private Rosters() {}
 
@@ -138,6 +140,25 @@ final class Rosters {
         "",
         members,
         members.isEmpty() ? Set.of() : null);
+  }
+
+  static Roster of(ShareGroupDescribeResponseData.DescribedGroup group, MetadataState state) {
+    List<Member> members = new ArrayList<>();
+    for (var member : group.members()) {
+      SortedSet<GroupPartition> assigned = new TreeSet<>();
+      for (var topic : member.assignment().topicPartitions()) {
+        addExisting(assigned, topic.topicName(), topic.partitions(), state);
+      }
+      members.add(
+          new Member(member.memberId(), null, member.clientId(), member.clientHost(), assigned));
+    }
+    return roster(
+        group.groupId(),
+        GroupSummary.SHARE,
+        group.groupState(),
+        group.assignorName(),
+        members,
+        null);
   }
 
   private static Map<String, List<String>> sourcesBySubtopology(

@@ -4,6 +4,8 @@ import io.floe.gateway.group.GroupRpc.Kind;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupStateResponseData;
 import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
@@ -82,7 +84,23 @@ final class ShareRpc {
           ReadShareGroupStateSummaryResponseData::new,
           onCoordinator(ShareStateCoordinator::summarize));
 
-  static final List<Kind<?>> ALL = List.of(HEARTBEAT, INITIALIZE, READ, WRITE, DELETE, SUMMARIZE);
+  static final Kind<AlterShareGroupOffsetsRequestData> RESET =
+      new Kind<>(
+          (byte) 11,
+          ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+          (short) 0,
+          AlterShareGroupOffsetsRequestData::new,
+          AlterShareGroupOffsetsResponseData::new,
+          (groups, asked) ->
+              groups
+                  .service()
+                  .alterShareGroupOffsets(
+                      GroupRpc.context(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, (short) 0),
+                      asked.groupId(),
+                      asked));
+
+  static final List<Kind<?>> ALL =
+      List.of(HEARTBEAT, INITIALIZE, READ, WRITE, DELETE, SUMMARIZE, RESET);
 
   private ShareRpc() {}
 

@@ -12,7 +12,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param offsets committed offsets by topic and partition. A topic that is only assigned has an
 ///   empty map
-record StoredGroup(Roster roster, SortedMap<String, SortedMap<Integer, Long>> offsets) {
+/// @param share null unless it is a share group, whose offsets are its start offsets
+record StoredGroup(
+    Roster roster,
+    SortedMap<String, SortedMap<Integer, Long>> offsets,
+    @Nullable ShareProgress share) {
 
   /// A group without its offsets.
   ///

@@ -1081,7 +1081,7 @@ paths:
     get:
       tags: [Groups]
       operationId: listGroups
-      summary: List the consumer groups with their lag
+      summary: List the consumer groups and share groups with their lag
       description: The numbers are about a second old.
       parameters:
         - {name: search, in: query, description: "A part of the id, in any case.", schema: {type: string}}
@@ -1148,7 +1148,7 @@ paths:
       summary: List a group's committed offset and lag in each partition
       description: >-
         Lists every partition of the topics in which the group has offsets or an assignment, ordered
-        by topic and partition.
+        by topic and partition. For a share group it also lists the records that block their key.
       parameters:
         - {name: topic, in: query, description: Only this topic., schema: {type: string}}
         - $ref: "#/components/parameters/after"
@@ -1164,7 +1164,9 @@ paths:
       tags: [Groups]
       operationId: deleteGroupOffsets
       summary: Delete a group's committed offsets in one topic
-      description: Refused with 409 while a member subscribes to the topic.
+      description: >-
+        Refused with 409 while a member subscribes to the topic. A share group must have no members,
+        and takes no `partition`.
       parameters:
         - {name: topic, in: query, required: true, schema: {type: string}}
         - {name: partition, in: query, description: Only this partition., schema: {type: integer, minimum: 0}}
@@ -1187,7 +1189,8 @@ paths:
       summary: Move a group's committed offsets
       description: >-
         An offset outside the log becomes the log's start or end. A group that does not exist is
-        created. Refused with 409, also in a dry run, while the group has members.
+        created. Refused with 409, also in a dry run, while the group has members. A share group
+        forgets its finished records and delivery counts in the selected partitions.
       parameters:
         - $ref: "#/components/parameters/dryRun"
       requestBody:
@@ -1201,6 +1204,41 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/GroupOffsetChanges"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/groups/{group}/config:
+    parameters:
+      - $ref: "#/components/parameters/group"
+      - $ref: "#/components/parameters/groupId"
+    get:
+      tags: [Groups]
+      operationId: getGroupConfig
+      summary: List all settings of a group, which need not exist
+      responses:
+        "200":
+          description: The settings.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/GroupConfig"}
+        default: {$ref: "#/components/responses/Problem"}
+    patch:
+      tags: [Groups]
+      operationId: alterGroupConfig
+      summary: Change a group's settings, all or none
+      description: The group need not exist.
+      parameters:
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/GroupConfigChange"}
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
         default: {$ref: "#/components/responses/Problem"}
 
   # Statistics
@@ -2901,7 +2939,7 @@ components:
       enum: [Empty, Stable, PreparingRebalance, CompletingRebalance, Assigning, Reconciling, NotReady, Dead]
     GroupType:
       type: string
-      enum: [classic, consumer, streams]
+      enum: [classic, consumer, streams, share]
     LagRecords:
       type: integer
       format: int64
@@ -2910,13 +2948,14 @@ components:
         The offsets between the committed offset and the end of the log. Without a committed offset,
         or with one below the log's start, they are counted from the start. A partition in which only
         transaction markers and aborted records are left counts 0. Null if the leader of a partition
-        did not answer.
+        did not answer. A share group counts its unfinished records, and 0 in a partition where it has
+        no start offset.
     LagSeconds:
       type: number
       nullable: true
       description: >-
-        The age of the first record that is not committed, in the partition where that is greatest;
-        0 without lag. Null if it is not known for a partition.
+        The age of the first record that is not committed, or of a share group's oldest unfinished
+        record, in the partition where that is greatest; 0 without lag. Null if it is not known for a partition.
     GroupPage:
       type: object
       required: [items, next, total, unavailableCoordinators, complete]
@@ -2995,14 +3034,81 @@ components:
             properties:
               topic: {type: string}
               partition: {type: integer}
-              committedOffset: {type: integer, format: int64, nullable: true}
-              startOffset: {type: integer, format: int64, nullable: true}
+              committedOffset: {type: integer, format: int64, nullable: true, description: "In a share group, its start offset."}
+              startOffset: {type: integer, format: int64, nullable: true, description: The start of the log.}
               endOffset: {type: integer, format: int64, nullable: true}
               lagRecords: {$ref: "#/components/schemas/LagRecords"}
               lagSeconds: {$ref: "#/components/schemas/LagSeconds"}
-              memberId: {type: string, nullable: true}
+              memberId: {type: string, nullable: true, description: Null in a share group.}
+              queue: {$ref: "#/components/schemas/Queue"}
         next: {type: string, nullable: true}
         total: {type: integer}
+    Queue:
+      description: >-
+        The records that a partition's leader tracks for a share group; absent in other groups. Each
+        record is counted once, and the counts are null unless `state` is `active`.
+      type: object
+      required: [state, available, acquired, delayed, blocked, archiving, windowFull, problem, blockers]
+      properties:
+        state:
+          type: string
+          enum: [active, idle, unknown]
+          description: "`idle` while no member reads the partition; `unknown` if its leader did not answer."
+        available: {type: integer, nullable: true, description: A member could acquire them now.}
+        acquired: {type: integer, nullable: true, description: A member holds their lock.}
+        delayed: {type: integer, nullable: true, description: They wait for their retry backoff.}
+        blocked: {type: integer, nullable: true, description: They wait for an earlier record with their key.}
+        archiving: {type: integer, nullable: true, description: Their dead letter is not written yet.}
+        windowFull: {type: boolean, description: True if no later record is read until one of these is finished.}
+        problem: {type: string, nullable: true, description: Why the partition makes no progress.}
+        blockers:
+          type: array
+          description: At most 10; first those that have failed, then those that block the most records.
+          items: {$ref: "#/components/schemas/QueueBlocker"}
+    QueueBlocker:
+      description: The oldest unfinished record of a key for which later records wait.
+      type: object
+      required: [offset, key, keyEncoding, keyTruncated, state, deliveryCount, memberId, remainingSeconds, blockedRecords]
+      properties:
+        offset: {type: integer, format: int64}
+        key: {type: string, nullable: true, description: "Null without READ on the topic, or if it could not be read."}
+        keyEncoding: {type: string, nullable: true, description: "`text` if the key is UTF-8, else `base64`."}
+        keyTruncated: {type: boolean, description: "True if the key has 256 bytes or more, of which these are the first."}
+        state:
+          type: string
+          enum: [available, acquired, delayed, archiving, finished]
+          description: A finished record blocks its key until that state is committed.
+        deliveryCount: {type: integer}
+        memberId: {type: string, nullable: true, description: The holder of its lock.}
+        remainingSeconds: {type: number, nullable: true, description: Until its lock or its delay ends.}
+        blockedRecords: {type: integer, description: The tracked records that wait for it.}
+    GroupConfig:
+      type: object
+      required: [group, configs]
+      properties:
+        group: {type: string}
+        configs:
+          type: array
+          description: By name.
+          items:
+            type: object
+            required: [name, value, defaultValue, set, type, description]
+            properties:
+              name: {type: string}
+              value: {type: string, nullable: true}
+              defaultValue: {type: string, nullable: true, description: The value if the group does not set one.}
+              set: {type: boolean, description: False if the default applies.}
+              type: {type: string, description: "Kafka's name of the type in lower case, such as `int`."}
+              description: {type: string}
+    GroupConfigChange:
+      type: object
+      required: [configs]
+      additionalProperties: false
+      properties:
+        configs:
+          type: object
+          additionalProperties: {type: string, nullable: true}
+          description: Null restores a default. Other settings stay.
     GroupReset:
       description: Has either `to` or `offsets`.
       type: object
@@ -3032,6 +3138,12 @@ components:
             properties:
               topic: {type: string}
               partitions: {type: array, description: The default is all., items: {type: integer, minimum: 0}}
+        share:
+          type: boolean
+          default: false
+          description: >-
+            Create a share group if the group does not exist, and refuse a group of another type. An
+            existing share group is reset without this field too.
         offsets:
           type: array
           description: An offset for each partition, such as those that a dry run gave.

@@ -6,11 +6,11 @@ import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.log.MetadataView;
+import io.floe.gateway.group.GroupConfigChanges;
 import io.floe.gateway.group.GroupConfigs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigDef;
@@ -29,19 +29,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: stateless.
 final class GroupConfigRequests {
-  private final MetadataView log;
-  private final Admin admin;
+  private final GroupConfigChanges changes;
   private final GroupConfigs configs;
 
   GroupConfigRequests(MetadataView log, Admin admin, GroupConfigs configs) {
-    this.log = log;
-    this.admin = admin;
+    changes = new GroupConfigChanges(log, admin, configs);
     this.configs = configs;
   }
 
   List<DescribeConfigsResourceResult> describe(
       DescribeConfigsRequest request, DescribeConfigsResource resource) {
-    Map<String, String> set = inForce(resource.resourceName());
+    Map<String, String> set = changes.inForce(resource.resourceName());
     List<DescribeConfigsResourceResult> entries = new ArrayList<>();
     for (ConfigDef.ConfigKey key : configs.all().values()) {
       if (ConfigRequests.isWanted(resource, key.name)) {
@@ -49,10 +47,6 @@ final class GroupConfigRequests {
       }
     }
     return entries;
-  }
-
-  private Map<String, String> inForce(String group) {
-    return configs.inForce(group, log.metadata().groupConfigs(group));
   }
 
   private DescribeConfigsResourceResult entry(
@@ -82,30 +76,21 @@ final class GroupConfigRequests {
 
   CompletableFuture<ApiError> alter(
       Caller caller, AlterConfigsResource resource, boolean validateOnly) {
-    Map<String, String> after = new TreeMap<>(inForce(resource.resourceName()));
-    List<ConfigUpdate> changes = new ArrayList<>();
+    List<ConfigUpdate> updates = new ArrayList<>();
     for (AlterableConfig config : resource.configs()) {
       OpType operation = OpType.forId(config.configOperation());
       String value = config.value();
       if (operation == OpType.DELETE) {
-        // The metadata has never stored any other name, and refuses some.
-        if (after.remove(config.name()) != null || configs.all().containsKey(config.name())) {
-          changes.add(new ConfigUpdate(config.name(), null));
-        }
+        updates.add(new ConfigUpdate(config.name(), null));
       } else if (operation == OpType.SET && value != null) {
-        after.put(config.name(), value);
-        changes.add(new ConfigUpdate(config.name(), value));
+        updates.add(new ConfigUpdate(config.name(), value));
       } else {
         return refused(
             Errors.INVALID_REQUEST, config.name() + " can be set to a value, or deleted; not more");
       }
     }
-    String problem = configs.problem(after);
-    if (problem != null) {
-      return refused(Errors.INVALID_CONFIG, problem);
-    }
     return Outcomes.await(
         Outcomes.ALTER_TIMEOUT_MILLIS,
-        () -> admin.alterGroupConfigs(caller, resource.resourceName(), changes, validateOnly));
+        () -> changes.alter(caller, resource.resourceName(), updates, validateOnly));
   }
 }

@@ -25,7 +25,7 @@ public final class AuthorizedOperations {
         switch (resource.type()) {
           case TOPIC ->
               List.of(READ, WRITE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);
-          case GROUP -> List.of(READ, DELETE, DESCRIBE);
+          case GROUP -> List.of(READ, DELETE, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);
           case CLUSTER -> List.of(CREATE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);
           case TRANSACTIONAL_ID, DELEGATION_TOKEN, USER -> List.of();
         };

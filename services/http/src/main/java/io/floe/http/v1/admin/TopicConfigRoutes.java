@@ -3,7 +3,6 @@ package io.floe.http.v1.admin;
 import static io.floe.model.security.AclOperation.ALTER_CONFIGS;
 import static io.floe.model.security.AclOperation.DESCRIBE_CONFIGS;
 
-import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.admin.TopicChange;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Call;
@@ -20,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of a topic.
@@ -84,7 +82,7 @@ final class TopicConfigRoutes {
         new TopicChange(
             topic.id(),
             version.isPresent() ? version.number(0, Long.MAX_VALUE) : TopicChange.ANY_VERSION,
-            updates(body.get("configs")),
+            ConfigUpdates.parse(body.get("configs")),
             Values.optionalFactor(body.get("replicationFactor")));
     if (change.configs().isEmpty() && change.replicationFactor() == null) {
       throw body.invalid("must have configs or a replicationFactor");
@@ -96,23 +94,8 @@ final class TopicConfigRoutes {
         "changed: " + describe(change));
   }
 
-  private static List<ConfigUpdate> updates(JsonBody configs) {
-    List<ConfigUpdate> updates = new ArrayList<>();
-    if (configs.isPresent()) {
-      configs
-          .entries()
-          .forEach(
-              (name, value) ->
-                  updates.add(new ConfigUpdate(name, value.isPresent() ? value.string() : null)));
-    }
-    return updates;
-  }
-
   private static String describe(TopicChange change) {
-    List<String> parts = new ArrayList<>();
-    for (ConfigUpdate update : change.configs()) {
-      parts.add(update.name() + " to " + Objects.toString(update.value(), "its default"));
-    }
+    List<String> parts = new ArrayList<>(ConfigUpdates.describe(change.configs()));
     if (change.replicationFactor() != null) {
       parts.add("the replication factor to " + change.replicationFactor());
     }

@@ -1,8 +1,10 @@
 package io.floe.http.v1.groups;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.floe.api.group.GroupDescription;
 import io.floe.api.group.GroupDescription.PartitionLag;
 import io.floe.api.group.GroupPartition;
+import io.floe.api.group.GroupSetting;
 import io.floe.api.group.GroupSummary;
 import io.floe.api.group.Lag;
 import io.floe.api.group.OffsetChange;
@@ -15,7 +17,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The bodies of the responses about groups, as the OpenAPI document describes them.
-final class GroupJson {
+public final class GroupJson {
   private GroupJson() {}
 
   record Summary(
@@ -40,7 +42,7 @@ final class GroupJson {
     }
   }
 
-  record Group(
+  public record Group(
       String id,
       String type,
       String state,
@@ -79,10 +81,10 @@ final class GroupJson {
     }
   }
 
-  record Topic(
+  public record Topic(
       String topic, int partitionCount, @Nullable Long lagRecords, @Nullable Double lagSeconds) {}
 
-  record Member(
+  public record Member(
       String id,
       @Nullable String instanceId,
       String clientId,
@@ -100,9 +102,10 @@ final class GroupJson {
     }
   }
 
-  record Assignment(String topic, List<Integer> partitions) {}
+  public record Assignment(String topic, List<Integer> partitions) {}
 
-  record Offset(
+  /// @param queue null unless the group is a share group
+  public record Offset(
       String topic,
       int partition,
       @Nullable Long committedOffset,
@@ -110,8 +113,9 @@ final class GroupJson {
       @Nullable Long endOffset,
       @Nullable Long lagRecords,
       @Nullable Double lagSeconds,
-      @Nullable String memberId) {
-    static Offset of(PartitionLag row) {
+      @Nullable String memberId,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable QueueJson queue) {
+    static Offset of(PartitionLag row, @Nullable QueueJson queue) {
       return new Offset(
           row.partition().topic(),
           row.partition().index(),
@@ -120,17 +124,38 @@ final class GroupJson {
           row.endOffset(),
           row.lag().records(),
           row.lag().seconds(),
-          row.memberId());
+          row.memberId(),
+          queue);
     }
   }
 
-  record Changes(String group, boolean dryRun, List<Change> offsets) {
+  public record Settings(String group, List<Setting> configs) {}
+
+  public record Setting(
+      String name,
+      @Nullable String value,
+      @Nullable String defaultValue,
+      boolean set,
+      String type,
+      String description) {
+    static Setting of(GroupSetting setting) {
+      return new Setting(
+          setting.name(),
+          setting.value(),
+          setting.defaultValue(),
+          setting.isSet(),
+          setting.type(),
+          setting.description());
+    }
+  }
+
+  public record Changes(String group, boolean dryRun, List<Change> offsets) {
     static Changes of(String group, boolean isDryRun, List<OffsetChange> changes) {
       return new Changes(group, isDryRun, changes.stream().map(Change::of).toList());
     }
   }
 
-  record Change(
+  public record Change(
       String topic,
       int partition,
       @Nullable Long before,

@@ -1,23 +1,30 @@
 package io.floe.http.v1.groups;
 
+import static io.floe.model.security.AclOperation.ALTER_CONFIGS;
 import static io.floe.model.security.AclOperation.DELETE;
 import static io.floe.model.security.AclOperation.DESCRIBE;
+import static io.floe.model.security.AclOperation.DESCRIBE_CONFIGS;
 import static io.floe.model.security.AclOperation.READ;
 
+import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.group.GroupAdmin;
 import io.floe.api.group.GroupAdminException;
 import io.floe.api.group.GroupDescription;
 import io.floe.api.group.GroupDescription.PartitionLag;
+import io.floe.api.group.GroupPartition;
+import io.floe.api.group.GroupSetting;
 import io.floe.api.group.OffsetChange;
-import io.floe.api.group.OffsetReset;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Await;
 import io.floe.http.rest.Call;
+import io.floe.http.rest.JsonBody;
 import io.floe.http.rest.Page;
 import io.floe.http.rest.Problem;
 import io.floe.http.rest.Route;
 import io.floe.http.rest.Rule;
 import io.floe.http.v1.admin.AuthorizedOperations;
+import io.floe.http.v1.admin.Change;
+import io.floe.http.v1.admin.ConfigUpdates;
 import io.floe.model.NodeId;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.Resource;
@@ -28,7 +35,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The routes of consumer groups. A request about one group runs on its coordinator.
+/// The routes of consumer groups and share groups. A request about one group runs on its
+/// coordinator, unless it is about configs, which every node has.
 public final class GroupRoutes {
   private static final String GROUP = "/v1/groups/{group}";
 
@@ -72,7 +80,15 @@ public final class GroupRoutes {
             "partition",
             "dryRun"),
         Route.of(
-            "POST", GROUP + "/offsets/reset", onGroup(READ), GroupRoutes::reset, "id", "dryRun"));
+            "POST", GROUP + "/offsets/reset", onGroup(READ), GroupRoutes::reset, "id", "dryRun"),
+        Route.of("GET", GROUP + "/config", onGroup(DESCRIBE_CONFIGS), GroupRoutes::configs, "id"),
+        Route.of(
+            "PATCH",
+            GROUP + "/config",
+            onGroup(ALTER_CONFIGS),
+            GroupRoutes::alterConfigs,
+            "id",
+            "dryRun"));
   }
 
   private static Rule onGroup(AclOperation operation) {
@@ -106,12 +122,44 @@ public final class GroupRoutes {
     return onCoordinator(
         call,
         (admin, id) -> {
+          GroupDescription group = description(call, admin, id);
           List<PartitionLag> partitions =
-              description(call, admin, id).partitions().stream()
+              group.partitions().stream()
                   .filter(each -> topic == null || each.partition().topic().equals(topic))
                   .toList();
-          return Page.byName(call, partitions, GroupRoutes::sortKey).map(GroupJson.Offset::of);
+          Page<PartitionLag> page = Page.byName(call, partitions, GroupRoutes::sortKey);
+          if (!group.summary().isShareGroup()) {
+            return page.map(row -> GroupJson.Offset.of(row, null));
+          }
+          if (group.members().isEmpty()) {
+            // Until a member fetches, a leader may still hold the records from before a reset.
+            return page.map(row -> GroupJson.Offset.of(row, QueueJson.IDLE));
+          }
+          List<GroupPartition> shown = page.items().stream().map(PartitionLag::partition).toList();
+          var queues = Await.read(withProblems(admin.queues(call.caller(), id, shown)));
+          return page.map(row -> GroupJson.Offset.of(row, QueueJson.of(queues, row.partition())));
         });
+  }
+
+  private static ApiResponse configs(Call call) {
+    String id = groupId(call);
+    List<GroupSetting> settings = Await.read(admin(call).configs(call.caller(), id));
+    return ApiResponse.ok(
+        new GroupJson.Settings(id, settings.stream().map(GroupJson.Setting::of).toList()));
+  }
+
+  private static ApiResponse alterConfigs(Call call) {
+    String id = groupId(call);
+    JsonBody configs = call.json("configs").get("configs");
+    List<ConfigUpdate> updates = ConfigUpdates.parse(configs);
+    if (updates.isEmpty()) {
+      throw configs.invalid("must name at least one setting");
+    }
+    return Change.of(
+        call,
+        admin(call).alterConfigs(call.caller(), id, updates, call.isDryRun()),
+        "group " + Problem.shorten(id),
+        "changed: " + String.join(", ", ConfigUpdates.describe(updates)));
   }
 
   /// A comma sorts before every character of a topic's name.
@@ -125,9 +173,13 @@ public final class GroupRoutes {
   }
 
   private static ApiResponse reset(Call call) {
-    List<OffsetReset> resets = ResetRequest.parse(call);
+    ResetRequest request = ResetRequest.parse(call);
     return change(
-        call, (admin, id) -> admin.resetOffsets(call.caller(), id, resets, call.isDryRun()));
+        call,
+        (admin, id) ->
+            request.isShareGroup()
+                ? admin.resetShareOffsets(call.caller(), id, request.resets(), call.isDryRun())
+                : admin.resetOffsets(call.caller(), id, request.resets(), call.isDryRun()));
   }
 
   private static ApiResponse deleteOffsets(Call call) {

@@ -8,17 +8,22 @@ import io.floe.http.rest.Problem;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads the body of a request to reset a group's offsets.
-final class ResetRequest {
+/// The body of a request to reset a group's offsets.
+///
+/// @param isShareGroup whether the group must be a share group, and is created as one
+record ResetRequest(List<OffsetReset> resets, boolean isShareGroup) {
   private static final int ELEMENTS_MAX = 100_000;
 
   /// The values of `to` that need a field of the same name.
   private static final List<String> ARGUMENTS = List.of("timestamp", "offset", "shift");
 
-  private ResetRequest() {}
+  static ResetRequest parse(Call call) {
+    JsonBody body = call.json("to", "timestamp", "offset", "shift", "topics", "offsets", "share");
+    JsonBody share = body.get("share");
+    return new ResetRequest(resets(body), share.isPresent() && share.flag());
+  }
 
-  static List<OffsetReset> parse(Call call) {
-    JsonBody body = call.json("to", "timestamp", "offset", "shift", "topics", "offsets");
+  private static List<OffsetReset> resets(JsonBody body) {
     if (body.get("offsets").isPresent()) {
       return explicit(body);
     }
@@ -47,7 +52,7 @@ final class ResetRequest {
     body.entries()
         .forEach(
             (name, value) -> {
-              if (!name.equals("offsets") && value.isPresent()) {
+              if (!name.equals("offsets") && !name.equals("share") && value.isPresent()) {
                 throw value.invalid("cannot be combined with offsets");
               }
             });

@@ -79,6 +79,8 @@ final class Rights {
       GET    groups/{group}/offsets | DESCRIBE GROUP
       DELETE groups/{group}/offsets?topic=rights&dryRun | DELETE GROUP
       POST   groups/{group}/offsets/reset?dryRun | READ GROUP | {'to': 'latest'}
+      GET    groups/{group}/config | DESCRIBE_CONFIGS GROUP
+      PATCH  groups/{group}/config?dryRun | ALTER_CONFIGS GROUP | {'configs': {'floe.share.order': 'key'}}
       GET    transactions | none
       GET    transactions/{transaction} | DESCRIBE TRANSACTIONAL_ID
       GET    session | none

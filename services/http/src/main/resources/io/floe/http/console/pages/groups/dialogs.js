@@ -30,6 +30,7 @@ export function addressOf(id, query) {
  * @param {() => void} done
  */
 export function resetOffsets(group, done) {
+  const share = group.type === 'share' || undefined;
   const to = select('to', [
     ['earliest', 'The earliest record'],
     ['latest', 'The end of the log'],
@@ -47,6 +48,7 @@ export function resetOffsets(group, done) {
 
   /** @returns {Schema<'GroupReset'>} */
   const reset = () => ({
+    share,
     to: /** @type {Schema<'GroupReset'>['to']} */ (to.value),
     timestamp: to.value === 'timestamp' ? new Date(time.value).getTime() : undefined,
     offset: to.value === 'offset' ? Number(offset.value) : undefined,
@@ -77,7 +79,8 @@ export function resetOffsets(group, done) {
         { ...addressOf(group.id, { dryRun: true }), body: reset(), signal });
       return {
         effect: [
-          notice('warning', h('strong', {}, 'Dry run: '), resetSummary(offsets)),
+          notice('warning', h('strong', {}, 'Dry run: '), resetSummary(offsets),
+            share && ' It would forget which records from the new offsets on it has finished, and its delivery counts.'),
           changeTable(offsets, [
             { label: 'New offset', kind: 'number', cell: (row) => h('strong', {}, count(row.after)) },
             { label: 'Lag now', kind: 'number', isOptional: true, cell: (row) => count(row.lagRecordsBefore) },
@@ -87,7 +90,7 @@ export function resetOffsets(group, done) {
         // The offsets that were shown are committed, even if the log has grown since.
         apply: async () => {
           const shown = offsets.flatMap((row) => (row.after === null ? [] : [{ topic: row.topic, partition: row.partition, offset: row.after }]));
-          await api('post', '/v1/groups/{group}/offsets/reset', { ...addressOf(group.id, {}), body: { offsets: shown } });
+          await api('post', '/v1/groups/{group}/offsets/reset', { ...addressOf(group.id, {}), body: { share, offsets: shown } });
           done();
           return `Reset the offsets of ${plural(shown.length, 'partition')}.`;
         },
@@ -106,7 +109,7 @@ function resetSummary(offsets) {
 }
 
 /** @param {Schema<'Group'>} group */
-export function deleteGroup({ id }) {
+export function deleteGroup({ id, type }) {
   previewDialog({
     title: `Delete group ${groupName(id)}`,
     submitLabel: 'Delete group',
@@ -115,7 +118,7 @@ export function deleteGroup({ id }) {
       const { offsets } = await api('delete', '/v1/groups/{group}', { ...addressOf(id, { dryRun: true }), signal });
       return {
         effect: [
-          notice('warning', h('strong', {}, 'Dry run: '), `The group and ${plural(offsets.length, 'committed offset')} would be deleted permanently.`),
+          notice('warning', h('strong', {}, 'Dry run: '), `The group and ${plural(offsets.length, type === 'share' ? 'start offset' : 'committed offset')} would be deleted permanently.`),
           changeTable(offsets, []),
         ],
         apply: async () => {

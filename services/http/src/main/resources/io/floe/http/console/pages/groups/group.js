@@ -1,4 +1,4 @@
-// One consumer group: its lag in each topic and partition, and its members.
+// One consumer group or share group: its lag in each topic and partition, and its members.
 
 import { api } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
@@ -13,6 +13,7 @@ import { groupName, nodeLink, offsetLink, partitionLink, topicLink } from '../..
 import { live, whenLoaded } from '../../ui/live.js';
 import { PagedList, table } from '../../ui/table.js';
 import { addressOf, deleteGroup, resetOffsets } from './dialogs.js';
+import { blockersCard, problemNotices, queueTable, settingsCard } from './share.js';
 import { lagColumns, stateBadge } from './table.js';
 
 /** @import { View } from '../../lib/location.js' */
@@ -25,9 +26,10 @@ export function groupPage(view, id) {
   const poll = new Poll(view.signal, (signal) => api('get', '/v1/groups/{group}', { ...addressOf(id, {}), signal }));
   const offsets = new PagedList(view,
     (after, signal) => api('get', '/v1/groups/{group}/offsets', { ...addressOf(id, { after, limit: 50 }), signal }),
-    ({ items }) => (items.length > 0
-      ? partitionTable(items, poll.value?.members ?? [])
-      : empty('No offsets', 'The group has no assignment and has committed nothing.')));
+    ({ items }) => {
+      if (items.length === 0) return empty('No offsets', 'The group has no assignment and has committed nothing.');
+      return items[0]?.queue ? [problemNotices(items), queueTable(items)] : partitionTable(items, poll.value?.members ?? []);
+    });
   const partitions = card({ title: 'Partitions' }, offsets.element);
   poll.subscribe(() => {
     partitions.hidden = poll.value === undefined;
@@ -50,7 +52,7 @@ export function groupPage(view, id) {
     }),
     live(poll, (group) => [
       card({}, figures([
-        { label: 'Lag', value: count(group.lagRecords), note: 'Records not yet committed' },
+        { label: 'Lag', value: count(group.lagRecords), note: group.type === 'share' ? 'Unfinished records' : 'Records not yet committed' },
         { label: 'Time lag', value: duration(group.lagSeconds), note: 'Age of the oldest of them' },
         { label: 'Members', value: count(group.members.length) },
         { label: 'Protocol', value: words(group.type), note: group.assignor && `Assignor: ${group.assignor}` },
@@ -63,8 +65,10 @@ export function groupPage(view, id) {
       ])),
     ]),
     partitions,
+    whenLoaded(offsets.poll, ({ page }) => !partitions.hidden && blockersCard(page.items, poll.value?.members ?? [])),
     whenLoaded(poll, ({ members }) => card({ title: 'Members' },
       members.length > 0 ? memberTable(members) : empty('No members', 'No consumer of this group is running.'))),
+    settingsCard(view, id, poll),
   ];
 }
 

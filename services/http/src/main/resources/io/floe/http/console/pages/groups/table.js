@@ -4,7 +4,7 @@ import { api } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { count, duration } from '../../lib/format.js';
 import { words } from '../../lib/text.js';
-import { badge, meter, muted, notice } from '../../ui/content.js';
+import { badge, meter, muted, notice, tag } from '../../ui/content.js';
 import { groupLink } from '../../ui/links.js';
 import { PagedList, table } from '../../ui/table.js';
 
@@ -34,7 +34,7 @@ export function lagColumns(rows, sort) {
     {
       label: 'Lag',
       kind: 'number',
-      help: 'Records after the committed offset',
+      help: 'Records after the committed offset; in a share group, unfinished records',
       sort: sort?.('lagRecords'),
       cell: ({ lagRecords }) => (lagRecords === null
         ? muted('unknown')
@@ -43,7 +43,7 @@ export function lagColumns(rows, sort) {
     {
       label: 'Time lag',
       kind: 'number',
-      help: 'The age of the first record after the committed offset',
+      help: 'The age of the oldest of those records',
       sort: sort?.('lagSeconds'),
       cell: ({ lagSeconds }) => (lagSeconds === null ? muted('unknown') : duration(lagSeconds)),
     },
@@ -56,7 +56,7 @@ export function lagColumns(rows, sort) {
  */
 export function groupTable(groups, sort) {
   return table('Consumer groups', groups, (group) => group.id, [
-    { label: 'Group', kind: 'name', sort: sort?.('id'), cell: (group) => groupLink(group.id) },
+    { label: 'Group', kind: 'name', sort: sort?.('id'), cell: (group) => [groupLink(group.id), group.type === 'share' && [' ', tag('Share group')]] },
     { label: 'State', isOptional: true, cell: (group) => stateBadge(group.state) },
     { label: 'Members', kind: 'number', isOptional: true, cell: (group) => count(group.memberCount) },
     { label: 'Topics', kind: 'number', isOptional: true, cell: (group) => count(group.topicCount) },
