@@ -17,6 +17,7 @@ import io.floe.bench.node.LinksBenchmark;
 import io.floe.bench.node.MetadataBenchmark;
 import io.floe.bench.node.MetricsBenchmark;
 import io.floe.bench.node.PartitionsBenchmark;
+import io.floe.bench.node.QueueBenchmark;
 import io.floe.bench.node.SecurityBenchmark;
 import io.floe.bench.node.ServerBenchmark;
 import io.floe.bench.node.SoakBenchmark;
@@ -86,6 +87,7 @@ public final class BenchMain implements Runnable {
             .addSubcommand(new Groups())
             .addSubcommand(new Commits())
             .addSubcommand(new Transactions())
+            .addSubcommand(new Queues())
             .addSubcommand(new Compaction())
             .addSubcommand(new Failover())
             .addSubcommand(new Streams())
@@ -250,6 +252,24 @@ public final class BenchMain implements Runnable {
   static final class Transactions extends Subcommand {
     Transactions() {
       super("transactions", TransactionBenchmark::run);
+    }
+  }
+
+  @Command(
+      name = "queues",
+      mixinStandardHelpOptions = true,
+      description = "Share groups on three nodes: throughput, key order, slow and failing work.")
+  static final class Queues extends Subcommand {
+
+    @Mixin QueueBenchmark.Options load;
+
+    Queues() {
+      this(new QueueBenchmark.Options());
+    }
+
+    private Queues(QueueBenchmark.Options load) {
+      super("queues", context -> QueueBenchmark.run(context, load));
+      this.load = load;
     }
   }
 

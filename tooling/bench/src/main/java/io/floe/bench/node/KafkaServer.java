@@ -196,8 +196,8 @@ final class KafkaServer implements Server {
         offsets.topic.replication.factor=%6$d
         transaction.state.log.replication.factor=%6$d
         transaction.state.log.min.isr=%7$d
-        share.coordinator.state.topic.replication.factor=1
-        share.coordinator.state.topic.min.isr=1
+        share.coordinator.state.topic.replication.factor=%6$d
+        share.coordinator.state.topic.min.isr=%7$d
         auto.create.topics.enable=false
         # Deleted topics free their space at once, so that rounds start alike.
         log.segment.delete.delay.ms=0
