@@ -115,6 +115,7 @@ public final class ClusterSecurity {
             AclOperation.ALTER_CONFIGS)
         .forEach(each -> acls.add(Acl.allow(principal, each, Resource.topic(Acl.WILDCARD))));
     acls.add(Acl.allow(principal, AclOperation.READ, Resource.group(Acl.WILDCARD)));
+    acls.add(Acl.allow(principal, AclOperation.ALTER_CONFIGS, Resource.group(Acl.WILDCARD)));
     acls.add(Acl.allow(principal, AclOperation.WRITE, Resource.transactionalId(Acl.WILDCARD)));
     acls.add(Acl.allow(principal, AclOperation.DESCRIBE, Resource.CLUSTER));
     cluster.acls().add(acls);

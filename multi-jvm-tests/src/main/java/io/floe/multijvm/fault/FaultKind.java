@@ -15,6 +15,9 @@ public enum FaultKind {
   KILL_DURING_SEAL(
       Group.KILL, "SIGKILL of a writer, and of the node that is sealing its segments after it"),
   KILL_DURING_ROLL(Group.KILL, "SIGKILL of a writer while it waits for the roll of a segment"),
+  KILL_QUEUE_LEADER(Group.KILL, "SIGKILL of the leader of a share partition"),
+  KILL_SHARE_COORDINATOR(Group.KILL, "SIGKILL of the node that stores a share partition's state"),
+  KILL_GROUP_COORDINATOR(Group.KILL, "SIGKILL of the coordinator of a share group"),
   PAUSE(Group.PAUSE, "SIGSTOP of a node for some seconds"),
   PAUSE_LEADER(Group.PAUSE, "SIGSTOP of the leader of the metadata quorum"),
   PAUSE_LONG(
@@ -108,6 +111,13 @@ public enum FaultKind {
   /// Whether it needs clients that send records.
   public boolean needsRecords() {
     return this == KILL_DURING_REPAIR || needsRolls();
+  }
+
+  /// Whether it needs the share group of a queue workload.
+  public boolean needsQueue() {
+    return this == KILL_QUEUE_LEADER
+        || this == KILL_SHARE_COORDINATOR
+        || this == KILL_GROUP_COORDINATOR;
   }
 
   /// Whether it needs partitions whose segments are rolled now and then.

@@ -34,6 +34,9 @@ public final class Faults {
       case KILL_DURING_REPAIR -> new RepairFault(cluster, busiestWriter(), step.draw() % 2 == 0);
       case KILL_DURING_SEAL -> new SealFault(cluster, this);
       case KILL_DURING_ROLL -> new RollFault(cluster, this);
+      case KILL_QUEUE_LEADER -> kill(Set.of(new QueueRoles(cluster).partitionLeader()));
+      case KILL_SHARE_COORDINATOR -> kill(Set.of(new QueueRoles(cluster).shareCoordinator()));
+      case KILL_GROUP_COORDINATOR -> kill(Set.of(new QueueRoles(cluster).groupCoordinator()));
       case PAUSE, PAUSE_LONG -> pause(any);
       case PAUSE_LEADER -> pause(leader());
       case ISOLATE -> isolate(Set.of(any));

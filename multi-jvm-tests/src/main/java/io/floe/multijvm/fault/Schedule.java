@@ -68,7 +68,10 @@ public record Schedule(long seed, List<Step> steps) {
                 KILL_ALL,
                 KILL_DURING_REPAIR,
                 KILL_DURING_SEAL,
-                KILL_DURING_ROLL ->
+                KILL_DURING_ROLL,
+                KILL_QUEUE_LEADER,
+                KILL_SHARE_COORDINATOR,
+                KILL_GROUP_COORDINATOR ->
                 millis(random, 200, 4_000);
             // Pekko takes a node for lost after some 10 s of silence, 7 s later it is removed.
             case PAUSE_LONG -> millis(random, 21_000, 60_000);

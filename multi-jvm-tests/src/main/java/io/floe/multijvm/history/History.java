@@ -113,6 +113,12 @@ public final class History implements AutoCloseable {
     return event;
   }
 
+  /// The time that an event would have had at a `System.nanoTime()`. On Linux that is
+  /// `CLOCK_MONOTONIC`, so it may come from another process of this machine.
+  public long timeOf(long systemNanos) {
+    return systemNanos - beganNanos;
+  }
+
   /// What was recorded so far.
   public synchronized List<Event> events() {
     return List.copyOf(events);

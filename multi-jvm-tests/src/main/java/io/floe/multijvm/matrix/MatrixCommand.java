@@ -13,6 +13,7 @@ import io.floe.multijvm.workload.BothWorkload;
 import io.floe.multijvm.workload.CompactionWorkload;
 import io.floe.multijvm.workload.GroupWorkload;
 import io.floe.multijvm.workload.LogWorkload;
+import io.floe.multijvm.workload.QueueWorkload;
 import io.floe.multijvm.workload.TieredWorkload;
 import io.floe.multijvm.workload.TopicWorkload;
 import io.floe.multijvm.workload.TransactionWorkload;
@@ -71,7 +72,11 @@ public final class MatrixCommand implements Callable<Integer> {
           "thousand",
           "tiered-log",
           "tiered-transactions",
-          "tiered-compaction");
+          "tiered-compaction",
+          "queues",
+          "queues-transactions",
+          "queues-compaction",
+          "tiered-queues");
 
   /// Beside the history of a run: the name of its workload.
   private static final String WORKLOAD_FILE = "workload";
@@ -80,8 +85,8 @@ public final class MatrixCommand implements Callable<Integer> {
       names = "--minutes",
       paramLabel = "M",
       description =
-          "Minutes of faults in total, in runs of two (default: ${DEFAULT-VALUE}, once round all"
-              + " workloads).",
+          "Minutes of faults in total, in runs of two (default: ${DEFAULT-VALUE}; 30 go once round"
+              + " all workloads).",
       defaultValue = "16")
   int minutes;
 
@@ -110,6 +115,8 @@ public final class MatrixCommand implements Callable<Integer> {
               + " 1,000 partitions (thousand), records and consumer groups that read them (groups),"
               + " transfers between partitions in transactions (transactions),"
               + " keyed records and tombstones in a compacted topic (compaction),"
+              + " a share group whose workers crash and stall (queues, queues-transactions,"
+              + " queues-compaction),"
               + " one of these with its topics in an object store (such as tiered-log),"
               + " or another one in each run (${DEFAULT-VALUE}, the default).",
       defaultValue = ALL)
@@ -249,6 +256,9 @@ public final class MatrixCommand implements Callable<Integer> {
       case "groups" -> new BothWorkload(records(name), new GroupWorkload(LogWorkload.Shape.MIXED));
       case "transactions" -> new TransactionWorkload(50);
       case "compaction" -> new CompactionWorkload(100);
+      case "queues" -> new QueueWorkload(QueueWorkload.Variant.PLAIN);
+      case "queues-transactions" -> new QueueWorkload(QueueWorkload.Variant.TRANSACTIONAL);
+      case "queues-compaction" -> new QueueWorkload(QueueWorkload.Variant.COMPACTED);
       default -> records(name);
     };
   }
@@ -261,14 +271,21 @@ public final class MatrixCommand implements Callable<Integer> {
       case "large" -> new LogWorkload(300, LogWorkload.Shape.LARGE);
       case "rolling" -> new LogWorkload(50, LogWorkload.Shape.ROLLING);
       case "thousand" -> new LogWorkload(1_000, LogWorkload.Shape.THOUSAND);
-      case "topics", "transactions", "compaction" ->
+      case "topics",
+          "transactions",
+          "compaction",
+          "queues",
+          "queues-transactions",
+          "queues-compaction" ->
           throw invalid("--failovers needs a workload with plain records");
       default ->
           throw invalid(
               "--workload: no '"
                   + name
                   + "': all, topics, log, both, many, large, rolling, thousand, groups,"
-                  + " transactions, compaction, tiered-log, tiered-transactions, tiered-compaction");
+                  + " transactions, compaction, tiered-log, tiered-transactions,"
+                  + " tiered-compaction, queues, queues-transactions, queues-compaction,"
+                  + " tiered-queues");
     };
   }
 
@@ -282,12 +299,13 @@ public final class MatrixCommand implements Callable<Integer> {
         chosen().stream()
             .filter(kind -> !kind.needsRecords() || !name.equals("topics"))
             .filter(kind -> !kind.needsRolls() || !name.equals("thousand"))
+            .filter(kind -> !kind.needsQueue() || name.contains(QueueWorkload.NAME))
             // A rewrite or an eviction may remove a flipped replica before the fault can prove its
             // effect.
             .filter(
                 kind ->
                     kind.group() != FaultKind.Group.ROT
-                        || !(name.equals("compaction") || name.startsWith(TieredWorkload.PREFIX)))
+                        || !(name.endsWith("compaction") || name.startsWith(TieredWorkload.PREFIX)))
             .toList();
     if (kinds.isEmpty()) {
       throw invalid("--faults: none of these can be there under --workload " + name);

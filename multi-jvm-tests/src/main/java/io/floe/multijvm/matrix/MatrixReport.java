@@ -102,7 +102,8 @@ final class MatrixReport {
             + " compared in the end (workload log); consumer groups of both protocols read and"
             + " commit them (workload groups); transactional producers transfer amounts between partitions"
             + " (workload transactions); keyed records are compacted and compared with a model of"
-            + " the latest values (workload compaction). Every fault proved that it bit.%n");
+            + " the latest values (workload compaction); a share group works through keyed records while"
+            + " its workers crash and stall (workload queues). Every fault proved that it bit.%n");
     out.format("%n");
     out.format(
         "| seed | workload | faults | ok | refused | unknown | formed, ms | longest without an"

@@ -39,7 +39,8 @@ final class CompactionClients implements Workload.Running {
     Endpoint bootstrap = cluster.endpoint();
     LogClients.create(bootstrap, TABLE);
     Random seeds = new Random(seed);
-    var shared = new KeyedWriter.Shared(bootstrap, history, pauseMillis, new AtomicLong());
+    var shared =
+        new KeyedWriter.Shared(bootstrap, history, PARTITIONS, pauseMillis, new AtomicLong());
     writers.add(new KeyedWriter("none", false, shared, seeds.nextLong()));
     writers.add(new KeyedWriter("gzip", false, shared, seeds.nextLong()));
     writers.add(new KeyedWriter("none", true, shared, seeds.nextLong()));
@@ -75,11 +76,7 @@ final class CompactionClients implements Workload.Running {
   /// not count.
   private List<Finding> notExercised() throws IOException, InterruptedException {
     List<Finding> findings = new ArrayList<>();
-    MetadataState metadata =
-        Tool.retry(cluster, cluster.ids().iterator().next(), END_LIMIT, StoredSegments::metadata);
-    if (Objects.requireNonNull(metadata.topic(TABLE.name())).partitions().stream()
-        .flatMap(partition -> partition.chain().stream())
-        .noneMatch(SegmentRecord::isRewritten)) {
+    if (!isRewritten(cluster, TABLE.name())) {
       findings.add(new Finding("not exercised", TABLE.name(), "no rewrite was committed"));
     }
     if (writers.stream().anyMatch(writer -> writer.acknowledged() == 0)
@@ -87,5 +84,15 @@ final class CompactionClients implements Workload.Running {
       findings.add(new Finding("not exercised", "writers", "one wrote nothing, or none aborted"));
     }
     return findings;
+  }
+
+  /// Whether compaction has committed a rewrite in a topic.
+  static boolean isRewritten(TestCluster cluster, String topic)
+      throws IOException, InterruptedException {
+    MetadataState metadata =
+        Tool.retry(cluster, cluster.ids().iterator().next(), END_LIMIT, StoredSegments::metadata);
+    return Objects.requireNonNull(metadata.topic(topic)).partitions().stream()
+        .flatMap(partition -> partition.chain().stream())
+        .anyMatch(SegmentRecord::isRewritten);
   }
 }

@@ -44,11 +44,14 @@ public record CompactionWorkload(long pauseMillis) implements Workload {
     return "compaction";
   }
 
-  /// Inputs are deleted at once, so that readers meet their deletion.
   @Override
   public ClusterOptions configure(ClusterOptions options) {
+    return compactEagerly(options.with("floe.node.rack", TransactionWorkload.RACK + "%NODE%"));
+  }
+
+  /// Inputs are deleted at once, so that readers meet their deletion.
+  static ClusterOptions compactEagerly(ClusterOptions options) {
     return options
-        .with("floe.node.rack", TransactionWorkload.RACK + "%NODE%")
         .with("floe.compaction.check-interval", "200ms")
         .with("floe.compaction.delete-delay", "0s");
   }

@@ -1,7 +1,5 @@
 package io.floe.multijvm.workload;
 
-import static io.floe.multijvm.workload.CompactionWorkload.PARTITIONS;
-
 import io.floe.multijvm.check.Finding;
 import io.floe.multijvm.cluster.Endpoint;
 import io.floe.multijvm.history.History;
@@ -17,6 +15,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 
 /// A thread that sets and deletes keys, a few at a time, with or without transactions.
 ///
@@ -42,7 +41,12 @@ final class KeyedWriter {
   private long roundBeganNanos;
 
   /// @param writes counts those of all writers, and so moves the window
-  record Shared(Endpoint bootstrap, History history, long pauseMillis, AtomicLong writes) {}
+  record Shared(
+      Endpoint bootstrap,
+      History history,
+      List<TopicPartition> partitions,
+      long pauseMillis,
+      AtomicLong writes) {}
 
   /// Starts to write.
   KeyedWriter(String codec, boolean isTransactional, Shared shared, long seed) {
@@ -147,7 +151,7 @@ final class KeyedWriter {
     byte[] value = new byte[random.nextInt(VALUE_BYTES_MAX)];
     random.nextBytes(value);
     return producer.send(
-        PARTITIONS.get((int) (key % PARTITIONS.size())),
+        shared.partitions().get((int) (key % shared.partitions().size())),
         "k" + key,
         random.nextInt(4) == 0 ? null : value);
   }
