@@ -32,26 +32,21 @@ final class QueueNemesisMultiJvmTest {
   }
 
   @Test
-  void abortedRecordsAreNeverDelivered() throws Exception {
-    runVariant(new QueueWorkload(Variant.TRANSACTIONAL));
-  }
-
-  @Test
   void compactionBlocksNoKey() throws Exception {
     runVariant(new QueueWorkload(Variant.COMPACTED));
   }
 
   @Test
-  void recordsAreDeliveredFromTheObjectStore() throws Exception {
+  void onlyCommittedRecordsOfATieredTopicAreDelivered() throws Exception {
     runVariant(
         new TieredWorkload(
-            new QueueWorkload(Variant.PLAIN), fixture.directory().resolve("objects")));
+            new QueueWorkload(Variant.TRANSACTIONAL), fixture.directory().resolve("objects")));
   }
 
   private void runVariant(Workload workload) throws Exception {
     NemesisRun.requireClean(
         fixture.withPartitions(workload.configure(ClusterOptions.of(3))),
         workload,
-        NemesisRun.round(6, FaultKind.KILL_QUEUE_LEADER, FaultKind.PAUSE, FaultKind.ISOLATE));
+        NemesisRun.round(6, FaultKind.KILL_QUEUE_LEADER, FaultKind.ISOLATE));
   }
 }

@@ -43,7 +43,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 final class QueueClients implements Workload.Running {
 
   private static final int WORKERS = 6;
-  private static final long PAUSE_MILLIS = 50;
+  private static final long PAUSE_MILLIS = 120;
   private static final Duration END_LIMIT = Duration.ofSeconds(60);
   private static final Duration POLL = Duration.ofMillis(200);
 

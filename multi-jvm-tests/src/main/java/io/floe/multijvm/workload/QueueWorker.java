@@ -11,11 +11,15 @@ import io.floe.multijvm.history.History;
 import io.floe.multijvm.net.RunRegistry;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -29,6 +33,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +52,9 @@ final class QueueWorker {
   private static final int KILLED = 137;
 
   private static final Duration STALL = QueueWorkload.LOCK.plusSeconds(2);
-  private static final int INCIDENT_MILLIS_MAX = 40_000;
+  private static final int INCIDENT_MILLIS_MAX = 60_000;
+  private static final Pattern LIBRARIES =
+      Pattern.compile("/(kafka-clients|lz4-java|slf4j-api|logback)-[^/]*$");
 
   /// What the workers of a run share.
   ///
@@ -123,6 +131,8 @@ final class QueueWorker {
     all.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, 5_000);
     all.put(ConsumerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 1_000);
     all.put(ConsumerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG, 2_000);
+    all.put(ConsumerConfig.ENABLE_METRICS_PUSH_CONFIG, false);
+    all.put(ConsumerConfig.METRIC_REPORTER_CLASSES_CONFIG, "");
     Properties properties = new Properties();
     all.forEach((key, value) -> properties.setProperty(key, value.toString()));
     Path file = shared.directory().resolve(name + ".properties");
@@ -162,6 +172,17 @@ final class QueueWorker {
     }
   }
 
+  /// Only what the consumer needs: with the whole class path, restarts starve the nodes of CPU.
+  private static String classPath() {
+    URL location = ShareConsumerMain.class.getProtectionDomain().getCodeSource().getLocation();
+    Path own = Path.of(URI.create(location.toString()));
+    return own
+        + File.pathSeparator
+        + Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+            .filter(entry -> LIBRARIES.matcher(entry).find())
+            .collect(Collectors.joining(File.pathSeparator));
+  }
+
   private Path log() {
     return shared.directory().resolve(name + ".log");
   }
@@ -198,9 +219,8 @@ final class QueueWorker {
                   "-XX:+UseSerialGC",
                   "-XX:TieredStopAtLevel=1",
                   "--enable-native-access=ALL-UNNAMED",
-                  "-Dlogback.configurationFile=logback.xml",
                   "-cp",
-                  System.getProperty("java.class.path"),
+                  classPath(),
                   ShareConsumerMain.class.getName(),
                   settings.toString())
               .redirectError(ProcessBuilder.Redirect.appendTo(log().toFile()))

@@ -7,6 +7,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -48,8 +50,13 @@ public final class ShareConsumerMain {
 
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
 
+  private static final PrintStream OUTPUT = System.out;
+
   private final ShareRequestLog requests = ShareRequestLog.install();
   private final KafkaShareConsumer<byte[], byte[]> consumer;
+
+  /// The records of the last poll, by `PARTITION OFFSET`.
+  private final Map<String, ConsumerRecord<byte[], byte[]>> held = new HashMap<>();
 
   /// The count of ShareAcknowledge requests when a record was acknowledged.
   private final Map<String, Long> requestsBefore = new HashMap<>();
@@ -61,6 +68,8 @@ public final class ShareConsumerMain {
   }
 
   public static void main(String[] arguments) throws IOException {
+    // Logback writes to standard output by default.
+    System.setOut(System.err);
     Properties settings = new Properties();
     try (InputStream file = Files.newInputStream(Path.of(arguments[0]))) {
       settings.load(file);
@@ -79,10 +88,7 @@ public final class ShareConsumerMain {
           case POLL -> poll();
           case COMMIT -> commit();
           case ACKNOWLEDGE ->
-              acknowledge(
-                  Integer.parseInt(words[1]),
-                  Long.parseLong(words[2]),
-                  AcknowledgeType.valueOf(words[3]));
+              acknowledge(words[1] + " " + words[2], AcknowledgeType.valueOf(words[3]));
           default -> throw new IllegalArgumentException("no such command: " + line);
         }
       }
@@ -91,6 +97,7 @@ public final class ShareConsumerMain {
 
   private void poll() {
     for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_TIMEOUT)) {
+      held.put(record.partition() + " " + record.offset(), record);
       int count = record.deliveryCount().orElseThrow();
       print(
           RECORD,
@@ -103,9 +110,9 @@ public final class ShareConsumerMain {
     print(DONE);
   }
 
-  private void acknowledge(int partition, long offset, AcknowledgeType type) {
-    requestsBefore.put(partition + " " + offset, requests.acknowledgeRequests());
-    consumer.acknowledge(QueueWorkload.TOPIC, partition, offset, type);
+  private void acknowledge(String place, AcknowledgeType type) {
+    requestsBefore.put(place, requests.acknowledgeRequests());
+    consumer.acknowledge(Objects.requireNonNull(held.remove(place)), type);
   }
 
   private void commit() {
@@ -145,6 +152,6 @@ public final class ShareConsumerMain {
   }
 
   private static void print(Object... words) {
-    System.out.println(Arrays.stream(words).map(String::valueOf).collect(Collectors.joining(" ")));
+    OUTPUT.println(Arrays.stream(words).map(String::valueOf).collect(Collectors.joining(" ")));
   }
 }

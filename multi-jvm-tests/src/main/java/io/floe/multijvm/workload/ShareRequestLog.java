@@ -42,6 +42,7 @@ final class ShareRequestLog extends AppenderBase<ILoggingEvent> {
     ShareRequestLog log = new ShareRequestLog();
     log.setContext(logger.getLoggerContext());
     log.start();
+    logger.getLoggerContext().getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
     logger.addAppender(log);
     logger.setAdditive(false);
     logger.setLevel(Level.DEBUG);
