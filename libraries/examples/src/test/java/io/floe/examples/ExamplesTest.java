@@ -1,5 +1,6 @@
 package io.floe.examples;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -69,6 +70,13 @@ final class ExamplesTest {
       assertThat(ExactlyOnceToFile.lines(file)).containsExactly("a", "b", "c");
       assertThat(ExactlyOnceWords.run(kit))
           .containsExactly("to", "be", "or", "not", "that", "is", "it");
+
+      WorkQueue.Result queue = WorkQueue.run(kit);
+      assertThat(queue.done()).containsExactlyInAnyOrder("resize", "encode", "upload");
+      assertThat(queue.deadLetters()).containsExactly("divide by zero");
+      assertThatThrownBy(() -> kit.configureGroup("workers", Map.of("floe.share.ordre", "key")))
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContaining("floe.share.ordre");
 
       Map<Integer, Integer> counts = FanOut.run(kit, 100, 2_000);
       assertThat(counts).hasSize(100);

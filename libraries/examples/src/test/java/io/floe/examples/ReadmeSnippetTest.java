@@ -22,7 +22,7 @@ final class ReadmeSnippetTest {
   @Test
   void theDocsShowTheExamplesVerbatim() throws IOException {
     assertThat(compared(ROOT.resolve("README.md"))).isEqualTo(1);
-    assertThat(compared(ROOT.resolve("docs/guides/pekko-streams.md"))).isEqualTo(5);
+    assertThat(compared(ROOT.resolve("docs/guides/pekko-streams.md"))).isEqualTo(6);
   }
 
   private static int compared(Path document) throws IOException {

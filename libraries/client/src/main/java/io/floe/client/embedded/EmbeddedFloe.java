@@ -1,5 +1,8 @@
 package io.floe.client.embedded;
 
+import io.floe.api.group.GroupAdmin;
+import io.floe.api.admin.ConfigUpdate;
+import java.util.List;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.FloeNode;
@@ -40,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The JVM needs the flags of `config/jvm.options`; the start says which are missing.
 ///
-/// Thread-safety: any thread; [#start], [#createTopic], [#finalizeUpgrade] and [#close] block.
+/// Thread-safety: any thread; [#start], [#createTopic], [#configureGroup], [#finalizeUpgrade] and [#close] block.
 public final class EmbeddedFloe implements AutoCloseable {
   private static final int CLUSTER_REPLICATION_FACTOR = 3;
 
@@ -162,6 +165,33 @@ public final class EmbeddedFloe implements AutoCloseable {
     if (reply instanceof AdminResult.Refused refused
         && node.log().log().metadata().topic(name) == null) {
       throw new IllegalArgumentException("topic " + name + ": " + refused.message());
+    }
+  }
+
+  /// Sets configs of a group, which need not exist, as `floe group alter` does.
+  ///
+  /// Errors: `IllegalArgumentException` with the reason when a name or a value is refused;
+  /// `IllegalStateException` without `floe-gateway`, or if the outcome is unknown.
+  ///
+  /// @param configs by Kafka's names, such as `share.auto.offset.reset`
+  public void configureGroup(String groupId, Map<String, String> configs) {
+    GroupAdmin groups = node.log().groups().admin();
+    if (groups == null) {
+      throw new IllegalStateException("groups need floe-gateway on the class path");
+    }
+    List<ConfigUpdate> updates =
+        configs.entrySet().stream()
+            .map(config -> new ConfigUpdate(config.getKey(), config.getValue()))
+            .toList();
+    AdminResult reply;
+    try {
+      reply = groups.alterConfigs(Caller.NODE, groupId, updates, false).toCompletableFuture().join();
+    } catch (CompletionException e) {
+      throw new IllegalStateException(
+          "it is not known whether group " + groupId + " was configured", e);
+    }
+    if (reply instanceof AdminResult.Refused refused) {
+      throw new IllegalArgumentException("group " + groupId + ": " + refused.message());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.floe.client.testkit;
 
+import java.util.Map;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.NodeStartException;
@@ -153,6 +154,12 @@ public final class FloeTestKit implements AutoCloseable {
 
   public void createTopic(String name, int partitions) {
     floe.createTopic(name, partitions);
+  }
+
+  /// Sets configs of a group. A share group starts at the latest record unless
+  /// `share.auto.offset.reset` is `earliest`.
+  public void configureGroup(String groupId, Map<String, String> configs) {
+    floe.configureGroup(groupId, configs);
   }
 
   public ConsumerSettings<String, String> consumerSettings() {
