@@ -1,6 +1,5 @@
 package io.floe.gateway.group;
 
-import org.jspecify.annotations.Nullable;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.jspecify.annotations.Nullable;
 
 /// Settings of the group coordinator. Meanings, units, defaults and reasons stand in
 /// `reference.conf`, under `floe.groups`.

@@ -61,7 +61,8 @@ final class InitialLevelConfigsTest {
                   "streams.assignor.name", "sticky",
                   "streams.rack.aware.assignment.tags", "zone")
               .entrySet()) {
-        var set = new AlterConfigOp(new ConfigEntry(config.getKey(), config.getValue()), OpType.SET);
+        var set =
+            new AlterConfigOp(new ConfigEntry(config.getKey(), config.getValue()), OpType.SET);
         assertRefused(
             admin.incrementalAlterConfigs(Map.of(group, List.of(set))).all(),
             config.getKey(),
