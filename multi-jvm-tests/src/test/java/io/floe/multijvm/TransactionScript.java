@@ -110,7 +110,7 @@ final class TransactionScript {
       case "offset" ->
           call(
               ApiKeys.TXN_OFFSET_COMMIT,
-              version,
+              version < 0 ? 5 : version,
               "{%s,groupId:'$',topics:[{name:'$',partitions:[{committedOffset:%d}]}]}"
                   .formatted(who, 10 + producer.epoch));
       case "fetchOffset" ->
