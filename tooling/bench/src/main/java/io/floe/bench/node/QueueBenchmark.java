@@ -35,10 +35,10 @@ public final class QueueBenchmark {
   private static final String IDEAL = "ideal";
   private static final int NODES = 3;
   private static final int SECONDS = 4;
-  private static final int RECORDS = 1_000_000;
+  private static final int RECORDS = 500_000;
   private static final int RECORDS_QUICK = 200_000;
-  private static final int WARM_UP_SECONDS = 75;
-  private static final Duration WARM_UP_STEP = Duration.ofSeconds(4);
+  private static final int WARM_UP_SECONDS = 120;
+  private static final Duration WARM_UP_STEP = Duration.ofSeconds(8);
   private static final double SETTLED_PERCENT = 5;
   private static final double COLD_PERCENT = 15;
 
