@@ -1,5 +1,9 @@
 package io.floe.gateway.group;
 
+import java.nio.ByteBuffer;
+import org.apache.kafka.coordinator.share.generated.ShareSnapshotValue;
+import org.apache.kafka.coordinator.share.generated.ShareSnapshotKey;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import io.floe.actors.log.LogService;
 import io.floe.api.transaction.Verifier;
 import io.floe.gateway.share.ShareKey;
@@ -52,6 +56,7 @@ final class ShareStateCoordinator implements AutoCloseable {
   private final OffsetsLog states;
   private final Elections elections;
   private final MetadataImages images = new MetadataImages();
+  private final ShareCoordinatorRecordSerde serde = new ShareCoordinatorRecordSerde();
   private final Metrics metrics = new Metrics();
   private final int partitionCount;
 
@@ -71,7 +76,7 @@ final class ShareStateCoordinator implements AutoCloseable {
         new OffsetsLog(
             node.log(),
             node.admin(),
-            new ShareCoordinatorRecordSerde(),
+            this::replayed,
             loaders,
             settings.checkpointBytes(),
             settings.skipsDamage(),
@@ -113,6 +118,22 @@ final class ShareStateCoordinator implements AutoCloseable {
     public CompletableFuture<Void> complete(PartitionId partition, Marker marker) {
       throw new IllegalStateException("share state is not written in transactions");
     }
+  }
+
+  /// Decodes a record for a load, and notes the states that were created and not written since.
+  private CoordinatorRecord replayed(ByteBuffer key, @Nullable ByteBuffer value) {
+    CoordinatorRecord record = serde.deserialize(key, value);
+    if (record.key() instanceof ShareSnapshotKey name) {
+      ShareKey partition = key(name.groupId(), name.topicId(), name.partition());
+      if (record.value() != null
+          && record.value().message() instanceof ShareSnapshotValue snapshot
+          && snapshot.snapshotEpoch() == 0) {
+        unread.add(partition);
+      } else {
+        unread.remove(partition);
+      }
+    }
+    return record;
   }
 
   private void onTrouble(OffsetsLog.Elected as, String why) {

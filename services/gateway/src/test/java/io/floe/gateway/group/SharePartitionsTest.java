@@ -1,5 +1,8 @@
 package io.floe.gateway.group;
 
+import io.floe.gateway.share.StateStore;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.common.protocol.ApiKeys;
 import io.floe.api.log.AppendResult;
 import io.floe.api.Caller;
 import java.util.concurrent.CompletableFuture;
@@ -123,6 +126,32 @@ final class SharePartitionsTest {
       node.reset(1);
       assertThat(node.acquire(node.open("new"), 4)).containsExactly("1-3x1");
       assertFails(ShareError.NOT_LEADER, () -> node.acknowledge(old, 3, 3, ACCEPT));
+    }
+  }
+
+  @Test
+  void aNewCoordinatorRefusesTheStateOfADeletedGroup() {
+    try (QueueNode node = new QueueNode("")) {
+      ShareKey key = new ShareKey("g", node.records.id());
+      ShareStates before = new ShareStates(node.log, node.log.peers(), node.groups);
+      int stateEpoch = GroupNode.join(before.read(key, 5)).stateEpoch();
+      var context = GroupRpc.context(ApiKeys.DELETE_GROUPS, (short) 2);
+      node.groups.service().deleteGroups(context, List.of("g"), BufferSupplier.NO_CACHING).join();
+      node.reset(3);
+      node.groups.close();
+
+      try (var restarted = ConsumerGroups.start(node.log, GatewayFixture.groupSettings(""))) {
+        ShareStates store = new ShareStates(node.log, node.log.peers(), restarted);
+        ShareState stale = new ShareState(9, List.of());
+        soon()
+            .untilAsserted(
+                () ->
+                    assertFails(
+                        ShareError.NOT_LEADER,
+                        () -> GroupNode.join(store.write(key, 5, stateEpoch, stale))));
+        assertThat(GroupNode.join(store.read(key, 5)))
+            .isEqualTo(new StateStore.Stored(new ShareState(3, List.of()), stateEpoch));
+      }
     }
   }
 
