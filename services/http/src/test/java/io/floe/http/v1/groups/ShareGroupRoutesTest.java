@@ -40,7 +40,8 @@ class ShareGroupRoutesTest {
     fixture = new GroupFixture(TestCluster.shared());
     client = fixture.cluster.client(1);
     // An earlier test may just have created the offsets topic.
-    eventually(() -> assertThat(client.get("/v1/groups").json(200).get("complete").asBoolean()).isTrue());
+    eventually(
+        () -> assertThat(client.get("/v1/groups").json(200).get("complete").asBoolean()).isTrue());
   }
 
   @AfterAll
