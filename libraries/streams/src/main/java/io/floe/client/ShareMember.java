@@ -1,7 +1,7 @@
 package io.floe.client;
 
-import io.floe.api.group.GroupException;
 import io.floe.api.group.GroupError;
+import io.floe.api.group.GroupException;
 import io.floe.api.group.GroupHeartbeat;
 import io.floe.api.group.Membership;
 import io.floe.client.ShareAcknowledgement.Outcome;

@@ -1,6 +1,5 @@
 package io.floe.client;
 
-import io.floe.api.group.GroupException;
 import static io.floe.testsupport.Waits.eventually;
 import static io.floe.testsupport.Waits.failureOf;
 import static io.floe.testsupport.Waits.get;
@@ -12,6 +11,7 @@ import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.admin.TopicSpec;
+import io.floe.api.group.GroupException;
 import io.floe.client.ShareAcknowledgement.Outcome;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.testcluster.InProcessCluster;

@@ -1,8 +1,5 @@
 package io.floe.client.embedded;
 
-import io.floe.api.group.GroupAdmin;
-import io.floe.api.admin.ConfigUpdate;
-import java.util.List;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.FloeNode;
@@ -11,13 +8,16 @@ import io.floe.actors.node.NodeConfig;
 import io.floe.actors.node.NodeStartException;
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
+import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.admin.TopicSpec;
+import io.floe.api.group.GroupAdmin;
 import io.floe.api.spi.ListenException;
 import io.floe.client.ClientLog;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.server.Server;
 import io.floe.server.ServerSettings;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The JVM needs the flags of `config/jvm.options`; the start says which are missing.
 ///
-/// Thread-safety: any thread; [#start], [#createTopic], [#configureGroup], [#finalizeUpgrade] and [#close] block.
+/// Thread-safety: any thread; [#start], [#createTopic], [#configureGroup], [#finalizeUpgrade] and
+/// [#close] block.
 public final class EmbeddedFloe implements AutoCloseable {
   private static final int CLUSTER_REPLICATION_FACTOR = 3;
 
@@ -185,7 +186,8 @@ public final class EmbeddedFloe implements AutoCloseable {
             .toList();
     AdminResult reply;
     try {
-      reply = groups.alterConfigs(Caller.NODE, groupId, updates, false).toCompletableFuture().join();
+      reply =
+          groups.alterConfigs(Caller.NODE, groupId, updates, false).toCompletableFuture().join();
     } catch (CompletionException e) {
       throw new IllegalStateException(
           "it is not known whether group " + groupId + " was configured", e);
