@@ -1,7 +1,7 @@
 package io.floe.gateway;
 
-import io.floe.api.health.Findings;
 import io.floe.api.admin.Admin;
+import io.floe.api.health.Findings;
 import io.floe.api.transaction.Transactions;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.testsupport.log.MemoryLog;

@@ -1,7 +1,6 @@
 package io.floe.api.group;
 
 import io.floe.api.Caller;
-import io.floe.api.share.ShareGroups;
 import io.floe.model.transaction.ProducerIdentity;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

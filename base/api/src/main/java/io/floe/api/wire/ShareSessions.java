@@ -1,11 +1,11 @@
 package io.floe.api.wire;
 
 import io.floe.api.Caller;
+import io.floe.api.group.ShareGroups;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.security.AccessDeniedException;
 import io.floe.api.share.ShareError;
 import io.floe.api.share.ShareException;
-import io.floe.api.share.ShareGroups;
 import io.floe.api.share.ShareSession;
 import io.floe.model.Exhaustive;
 import io.floe.model.PartitionId;

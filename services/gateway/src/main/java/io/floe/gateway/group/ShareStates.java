@@ -196,6 +196,6 @@ final class ShareStates implements StateStore {
     return new ShareException(
         ShareError.NOT_INITIALIZED,
         "the share group has no state for the partition: join the group first, or set its offset"
-            + " with 'floe group reset'");
+            + " with 'floe group reset --share'");
   }
 }

@@ -300,8 +300,10 @@ final class SharePartition {
           }
         });
     if (!isLeader) {
-      throw new ShareException(
-          ShareError.NOT_LEADER, "the replicas did not confirm this node as the leader");
+      // Members take this error for the loss of their locks, which would otherwise have to expire.
+      ShareException deposed = reloaded("the replicas did not confirm this node as the leader");
+      close(deposed);
+      throw deposed;
     }
     if (ranges.isEmpty()) {
       return AcquiredRecords.NONE;

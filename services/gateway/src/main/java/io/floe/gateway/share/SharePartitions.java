@@ -2,6 +2,7 @@ package io.floe.gateway.share;
 
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.group.ShareGroups;
 import io.floe.api.limits.Limit;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
@@ -9,7 +10,6 @@ import io.floe.api.peer.PeerService;
 import io.floe.api.share.QueueStatus;
 import io.floe.api.share.ShareError;
 import io.floe.api.share.ShareException;
-import io.floe.api.share.ShareGroups;
 import io.floe.api.share.ShareSession;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.SharedReaders;

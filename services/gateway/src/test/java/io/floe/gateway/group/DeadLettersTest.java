@@ -1,27 +1,28 @@
 package io.floe.gateway.group;
 
-import org.junit.jupiter.api.Tag;
+import static io.floe.gateway.group.QueueNode.soon;
+import static io.floe.model.share.Acknowledgement.Type.REJECT;
+import static io.floe.model.share.Acknowledgement.Type.RELEASE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.floe.api.health.Findings;
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import io.floe.api.share.ShareFetch;
 import io.floe.api.share.ShareSession;
-import io.floe.model.share.ShareStatus;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.util.List;
-import java.util.Map;
-import static io.floe.model.share.Acknowledgement.Type.RELEASE;
-import static io.floe.model.share.Acknowledgement.Type.REJECT;
-import static io.floe.gateway.group.QueueNode.soon;
-import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import io.floe.model.batch.RecordHeader;
 import io.floe.model.share.RecordState;
+import io.floe.model.share.ShareStatus;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What reaches a dead-letter topic, and what happens while nothing can.
 final class DeadLettersTest {
@@ -64,7 +65,8 @@ final class DeadLettersTest {
   void aCopyKeepsItsHeadersAndOneThatIsTooLargeBecomesHeadersOnly() {
     try (QueueNode node =
         new QueueNode("", TOPIC, "dlq.t", COPY, "true", "share.delivery.count.limit", "2")) {
-      node.log.create("dlq.t", 1, Map.of(QueueNode.DEAD_LETTER_ENABLE, "true", "max.message.bytes", "700"));
+      node.log.create(
+          "dlq.t", 1, Map.of(QueueNode.DEAD_LETTER_ENABLE, "true", "max.message.bytes", "700"));
       node.records.fillOne("a", "small", List.of(new RecordHeader("trace", UTF_8.encode("7"))));
       node.records.fillOne("b", "x".repeat(600), List.of());
       node.records.fillOne("c", "y".repeat(200), List.of());
@@ -156,7 +158,8 @@ final class DeadLettersTest {
   @Test
   void aMissingTopicIsCreatedIfTheNodeIsToldTo() {
     try (QueueNode node =
-        new QueueNode("kafka.errors.deadletterqueue.auto.create.topics.enable = true", TOPIC, "dlq.t")) {
+        new QueueNode(
+            "kafka.errors.deadletterqueue.auto.create.topics.enable = true", TOPIC, "dlq.t")) {
       node.records.fill(2, 2);
       rejectAll(node, 2);
       awaitFinished(node, 2);

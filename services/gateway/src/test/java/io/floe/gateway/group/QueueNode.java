@@ -1,30 +1,31 @@
 package io.floe.gateway.group;
 
-import io.floe.model.share.Acknowledgement;
-import io.floe.api.share.AcquiredRecords;
-import io.floe.api.admin.AdminResult;
-import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.floe.api.Caller;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import io.floe.testsupport.log.MemoryPartition;
+import io.floe.api.admin.AdminResult;
+import io.floe.api.admin.ConfigUpdate;
+import io.floe.api.share.AcquiredRecords;
 import io.floe.api.share.QueueStatus;
-import java.util.concurrent.ScheduledExecutorService;
 import io.floe.api.share.ShareFetch;
 import io.floe.api.share.ShareSession;
+import io.floe.gateway.GatewayFixture;
+import io.floe.gateway.GatewayLog;
 import io.floe.model.metadata.TopicNames;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.List;
+import io.floe.model.share.Acknowledgement;
+import io.floe.testsupport.log.MemoryPartition;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
-import io.floe.gateway.GatewayLog;
-import io.floe.gateway.GatewayFixture;
-import io.floe.api.admin.ConfigUpdate;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
 
 /// The share group `g` on the topic `t` of a node in memory, with Kafka's coordinators.
 final class QueueNode implements AutoCloseable {
@@ -84,7 +85,8 @@ final class QueueNode implements AutoCloseable {
         .until(
             () -> groups.service().alterShareGroupOffsets(context, "g", request).join(),
             response ->
-                response.errorCode() == 0 && response.responses().find("t").partitions().getFirst().errorCode() == 0);
+                response.errorCode() == 0
+                    && response.responses().find("t").partitions().getFirst().errorCode() == 0);
   }
 
   MemoryPartition states() {
@@ -98,7 +100,8 @@ final class QueueNode implements AutoCloseable {
   ShareFetch start(ShareSession session, int recordsMax, long waitMillis) {
     return ShareFetch.start(
         session,
-        new ShareFetch.Request(List.of(records.id()), recordsMax, false, 1 << 20, waitMillis, false),
+        new ShareFetch.Request(
+            List.of(records.id()), recordsMax, false, 1 << 20, waitMillis, false),
         timer);
   }
 
@@ -118,7 +121,8 @@ final class QueueNode implements AutoCloseable {
         .toList();
   }
 
-  CompletableFuture<Void> send(ShareSession session, long first, long last, Acknowledgement.Type type) {
+  CompletableFuture<Void> send(
+      ShareSession session, long first, long last, Acknowledgement.Type type) {
     return session
         .acknowledge(records.id(), List.of(new Acknowledgement(first, last, type)))
         .toCompletableFuture();

@@ -1,36 +1,37 @@
 package io.floe.gateway.group;
 
-import io.floe.gateway.share.StateStore;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
-import org.apache.kafka.common.protocol.ApiKeys;
-import io.floe.api.log.AppendResult;
+import static io.floe.gateway.group.QueueNode.soon;
+import static io.floe.model.share.Acknowledgement.Type.ACCEPT;
+import static io.floe.model.share.Acknowledgement.Type.RELEASE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.floe.api.Caller;
-import java.util.concurrent.CompletableFuture;
-import io.floe.model.batch.Compression;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
+import io.floe.api.limits.Limit;
+import io.floe.api.log.AppendResult;
 import io.floe.api.share.ShareError;
 import io.floe.api.share.ShareException;
 import io.floe.api.share.ShareFetch;
-import io.floe.gateway.share.ShareKey;
 import io.floe.api.share.ShareSession;
+import io.floe.gateway.GatewayFixture;
+import io.floe.gateway.share.ShareKey;
+import io.floe.gateway.share.StateStore;
+import io.floe.model.batch.Compression;
+import io.floe.model.metadata.TopicNames;
 import io.floe.model.share.ShareState;
 import io.floe.model.share.ShareStatus;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import io.floe.model.metadata.TopicNames;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import static io.floe.model.share.Acknowledgement.Type.ACCEPT;
-import static io.floe.model.share.Acknowledgement.Type.RELEASE;
-import static io.floe.gateway.group.QueueNode.soon;
-import java.time.Duration;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import io.floe.gateway.GatewayFixture;
-import io.floe.api.limits.Limit;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.NotCoordinatorException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Share partitions with their coordinators and their log, through the node API.
 final class SharePartitionsTest {
@@ -97,7 +98,8 @@ final class SharePartitionsTest {
       node.records.fill(1, 1);
       node.records.depose();
       assertFails(ShareError.NOT_LEADER, () -> node.acquire(node.open("a"), 1));
-      assertThat(node.status().records().available()).isOne();
+      assertThat(GroupNode.join(node.groups.sharePartitions().status("g", node.records.id())))
+          .isEmpty();
     }
   }
 
@@ -108,7 +110,8 @@ final class SharePartitionsTest {
       ShareKey key = new ShareKey("g", node.records.id());
       int stateEpoch = GroupNode.join(store.read(key, 5)).stateEpoch();
       ShareState state = new ShareState(1, List.of());
-      assertFails(ShareError.NOT_LEADER, () -> GroupNode.join(store.write(key, 4, stateEpoch, state)));
+      assertFails(
+          ShareError.NOT_LEADER, () -> GroupNode.join(store.write(key, 4, stateEpoch, state)));
       node.states().depose();
       assertThatThrownBy(() -> GroupNode.join(store.read(key, 5)))
           .isInstanceOf(NotCoordinatorException.class);
@@ -159,7 +162,8 @@ final class SharePartitionsTest {
   @CsvSource({"earliest, 0", "by_duration:PT1H, 1", "latest, 2"})
   void aNewGroupStoresWhereItStarts(String reset, long start) {
     try (QueueNode node = new QueueNode("", "share.auto.offset.reset", reset)) {
-      node.records.fill(2, 1, Compression.NONE, offset -> offset == 0 ? 1 : System.currentTimeMillis());
+      node.records.fill(
+          2, 1, Compression.NONE, offset -> offset == 0 ? 1 : System.currentTimeMillis());
       node.reset(-1);
       ShareSession worker = node.open("a");
       worker.await(node.records.id(), () -> {}).close();
@@ -167,7 +171,9 @@ final class SharePartitionsTest {
       ShareKey key = new ShareKey("g", node.records.id());
       soon()
           .until(
-              () -> GroupNode.join(store.read(key, node.records.epoch())).state().startOffset() == start);
+              () ->
+                  GroupNode.join(store.read(key, node.records.epoch())).state().startOffset()
+                      == start);
     }
   }
 
@@ -212,14 +218,23 @@ final class SharePartitionsTest {
       ShareSession worker = node.open("a");
       assertThat(node.acquire(worker, 1)).containsExactly("0-0x1");
       node.configure("floe.share.order", "key");
-      soon().until(() -> node.groups.sharePartitions().status("g", node.records.id()).toCompletableFuture().join().isEmpty());
+      soon()
+          .until(
+              () ->
+                  node.groups
+                      .sharePartitions()
+                      .status("g", node.records.id())
+                      .toCompletableFuture()
+                      .join()
+                      .isEmpty());
       assertThat(node.acquire(node.open("b"), 9)).containsExactly("0-0x1");
     }
   }
 
   @Test
   void aGroupWithoutStateAndASessionBeyondTheLimitAreRefused() {
-    try (QueueNode node = new QueueNode("kafka.group.share { max.share.sessions = 2, max.size = 2 }")) {
+    try (QueueNode node =
+        new QueueNode("kafka.group.share { max.share.sessions = 2, max.size = 2 }")) {
       ShareSession unknown = node.log.groups().shareGroups().open(Caller.NODE, "other", "a");
       assertFails(ShareError.NOT_INITIALIZED, () -> node.acquire(unknown, 1));
       node.open("b");
@@ -246,7 +261,8 @@ final class SharePartitionsTest {
           .forEach(
               (config, problem) -> {
                 String[] parts = config.split("=", 2);
-                assertThat(node.groups.configs().problem(Map.of(parts[0], parts[1]))).contains(problem);
+                assertThat(node.groups.configs().problem(Map.of(parts[0], parts[1])))
+                    .contains(problem);
               });
     }
     assertThatThrownBy(
@@ -290,7 +306,15 @@ final class SharePartitionsTest {
       assertThat(node.acquire(worker, 9)).containsExactly("7-8x1");
       node.acknowledge(worker, 7, 8, ACCEPT);
       worker.close();
-      soon().until(() -> node.groups.sharePartitions().status("g", node.records.id()).toCompletableFuture().join().isEmpty());
+      soon()
+          .until(
+              () ->
+                  node.groups
+                      .sharePartitions()
+                      .status("g", node.records.id())
+                      .toCompletableFuture()
+                      .join()
+                      .isEmpty());
       assertThat(node.records.openWaits()).isZero();
       assertThat(node.log.openSlices()).isZero();
     }

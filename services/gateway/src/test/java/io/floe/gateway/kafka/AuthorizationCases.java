@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Every request, report and tunnelled operation, with the least rights that it needs.
 ///
-/// The cases use the topic `t`, and the groups `g`, `consumers`, `streams` and `workers`, which read it.
+/// The cases use the topic `t`, and the groups `g`, `consumers`, `streams` and `workers`, which
+/// read it.
 final class AuthorizationCases {
   static final Resource T = Resource.topic("t");
   static final Resource G = Resource.group("g");

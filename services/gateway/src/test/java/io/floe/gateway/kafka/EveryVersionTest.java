@@ -16,10 +16,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
-import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -310,7 +310,8 @@ final class EveryVersionTest {
               ApiKeys.JOIN_GROUP.id,
               ApiKeys.CONSUMER_GROUP_HEARTBEAT.id,
               ApiKeys.API_VERSIONS.id)
-          .doesNotContain(ApiKeys.READ_SHARE_GROUP_STATE.id, ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS.id);
+          .doesNotContain(
+              ApiKeys.READ_SHARE_GROUP_STATE.id, ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS.id);
 
       // librdkafka stops compressing otherwise (KAFKA-18659).
       assertThat(data.apiKeys().find(ApiKeys.PRODUCE.id).minVersion()).isZero();

@@ -1,36 +1,37 @@
 package io.floe.gateway.kafka;
 
-import org.junit.jupiter.api.AfterEach;
-import io.floe.api.Caller;
-import io.floe.model.metadata.FeatureLevel;
-import java.io.IOException;
-import io.floe.model.security.QuotaEntity;
-import io.floe.model.security.QuotaKind;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import io.floe.gateway.kafka.protocol.Topology;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static io.floe.gateway.kafka.AuthorizingGateway.allow;
 import static io.floe.gateway.kafka.AuthorizingGateway.errors;
 import static io.floe.gateway.kafka.ShareBodies.batch;
 import static io.floe.model.security.AclOperation.READ;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.floe.api.Caller;
+import io.floe.gateway.GatewayFixture;
+import io.floe.gateway.kafka.AuthorizingGateway.Checks;
+import io.floe.gateway.kafka.protocol.Topology;
+import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.security.QuotaEntity;
+import io.floe.model.security.QuotaKind;
+import io.floe.model.security.Resource;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.time.Duration;
-import java.nio.file.Path;
-import io.floe.gateway.GatewayFixture;
-import io.floe.gateway.kafka.AuthorizingGateway.Checks;
-import io.floe.model.security.Resource;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgementBatch;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.message.ApiVersionsResponseData;
-import org.apache.kafka.common.message.ShareFetchRequestData;
-import org.apache.kafka.common.message.ShareFetchResponseData;
-import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgementBatch;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// ShareFetch and ShareAcknowledge on the wire: sessions, malformed acknowledgements and rights.
 final class ShareRequestsTest {
@@ -123,9 +124,16 @@ final class ShareRequestsTest {
       assertThat(acquire(first, "a")).containsExactly("0-1x1");
       assertThat(acknowledge(first, "a", 2)).containsExactly(Errors.INVALID_SHARE_SESSION_EPOCH);
       var early = ShareBodies.fetch("g", "a", 0, topic);
-      early.topics().forEach(
-          each -> each.partitions().forEach(
-              partition -> partition.acknowledgementBatches().add(new ShareFetchRequestData.AcknowledgementBatch())));
+      early
+          .topics()
+          .forEach(
+              each ->
+                  each.partitions()
+                      .forEach(
+                          partition ->
+                              partition
+                                  .acknowledgementBatches()
+                                  .add(new ShareFetchRequestData.AcknowledgementBatch())));
       for (ShareFetchRequestData invalid :
           List.of(
               early,
@@ -159,7 +167,9 @@ final class ShareRequestsTest {
     start(Checks.BOTH);
     node.alice.send(
         ApiKeys.SHARE_FETCH, 2, ShareBodies.fetch("g", "a", 0, topic).setMaxWaitMs(30_000));
-    await().pollInterval(Duration.ofMillis(2)).until(() -> node.log.memory("t", 0).openWaits() == 1);
+    await()
+        .pollInterval(Duration.ofMillis(2))
+        .until(() -> node.log.memory("t", 0).openWaits() == 1);
     node.grant(allow(READ, Resource.group("g")));
     node.log.memory("t", 0).fill(1, 1);
 
@@ -205,11 +215,14 @@ final class ShareRequestsTest {
               ShareBodies.delete("g"))) {
         ApiKeys api = ApiKeys.forId(request.apiKey());
         client.send(api, SupportedApis.newest(api), request);
-        assertThat(errors(client.receive())).as("%s", api).containsExactly(Errors.UNSUPPORTED_VERSION);
+        assertThat(errors(client.receive()))
+            .as("%s", api)
+            .containsExactly(Errors.UNSUPPORTED_VERSION);
       }
       assertThat(old.groups.configs().problem(Map.of("floe.share.order", "key")))
           .contains("needs feature level 8");
-      ApiVersionsResponseData versions = client.call(ApiKeys.API_VERSIONS, 3, Requests.apiVersions());
+      ApiVersionsResponseData versions =
+          client.call(ApiKeys.API_VERSIONS, 3, Requests.apiVersions());
       assertThat(versions.finalizedFeatures().find("share.version")).isNull();
     }
   }

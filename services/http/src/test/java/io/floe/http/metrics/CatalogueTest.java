@@ -1,13 +1,12 @@
 package io.floe.http.metrics;
 
-import io.floe.api.Caller;
-import io.floe.api.group.GroupHeartbeat;
-import io.floe.api.share.ShareGroups;
-import io.floe.api.share.ShareSession;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.api.Caller;
+import io.floe.api.group.GroupHeartbeat;
+import io.floe.api.group.ShareGroups;
 import io.floe.api.metrics.Metric;
+import io.floe.api.share.ShareSession;
 import io.floe.http.testing.Client;
 import io.floe.http.testing.Eventually;
 import io.floe.http.testing.Scrape;
@@ -16,6 +15,7 @@ import io.floe.model.metadata.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

@@ -14,7 +14,7 @@ import io.floe.api.group.Groups;
 import io.floe.api.group.Membership;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
-import io.floe.api.share.ShareGroups;
+import io.floe.api.group.ShareGroups;
 import io.floe.model.transaction.ProducerIdentity;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -169,7 +169,8 @@ final class RequestRules {
       case ShareGroupHeartbeatRequest r ->
           member(r.data().groupId(), GroupTopics.subscribed(r.data().subscribedTopicNames()));
       case ShareFetchRequest r -> needs(onShareGroup(r.data().groupId())).eachTopic(topic(READ));
-      case ShareAcknowledgeRequest r -> needs(onShareGroup(r.data().groupId())).eachTopic(topic(READ));
+      case ShareAcknowledgeRequest r ->
+          needs(onShareGroup(r.data().groupId())).eachTopic(topic(READ));
       case ShareGroupDescribeRequest _, DescribeShareGroupOffsetsRequest _ ->
           OPEN.eachGroup(group(DESCRIBE)).eachTopic(topic(DESCRIBE));
       case AlterShareGroupOffsetsRequest r ->

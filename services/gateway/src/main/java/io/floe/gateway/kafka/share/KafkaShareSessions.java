@@ -1,6 +1,6 @@
 package io.floe.gateway.kafka.share;
 
-import io.floe.api.share.ShareGroups;
+import io.floe.api.group.ShareGroups;
 import io.floe.api.share.ShareSession;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.model.PartitionId;

@@ -1,7 +1,5 @@
 package io.floe.gateway.kafka.share;
 
-import java.util.HashMap;
-import io.floe.model.metadata.TopicRecord;
 import io.floe.actors.log.LogService;
 import io.floe.api.log.Log;
 import io.floe.api.security.Quotas;
@@ -14,8 +12,10 @@ import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.gateway.network.ResponseMemory;
 import io.floe.gateway.settings.GatewaySettings;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.TopicRecord;
 import io.floe.model.security.QuotaKind;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -206,7 +206,11 @@ public final class ShareFetchRequests {
           failures.putAll(fetched.failures());
           call.answer(
               new ShareResponses(log, call.listener())
-                  .fetch(named, new ShareFetch.Result(fetched.records(), failures), acknowledged.join(), session.lockMillis()),
+                  .fetch(
+                      named,
+                      new ShareFetch.Result(fetched.records(), failures),
+                      acknowledged.join(),
+                      session.lockMillis()),
               budgeted::release);
         });
   }
@@ -234,7 +238,12 @@ public final class ShareFetchRequests {
     ShareSession session =
         sessions.begin(call, request.groupId(), request.memberId(), epoch).session();
     call.answerWhen(
-        acknowledge(call, session, batches, request.isRenewAck(), epoch == ShareRequestMetadata.FINAL_EPOCH),
+        acknowledge(
+            call,
+            session,
+            batches,
+            request.isRenewAck(),
+            epoch == ShareRequestMetadata.FINAL_EPOCH),
         outcomes ->
             new ShareResponses(log, call.listener()).acknowledge(outcomes, session.lockMillis()));
   }

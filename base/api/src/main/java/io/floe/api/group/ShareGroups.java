@@ -1,9 +1,9 @@
-package io.floe.api.share;
+package io.floe.api.group;
 
 import io.floe.api.Caller;
-import io.floe.api.group.GroupHeartbeat;
-import io.floe.api.group.Groups;
-import io.floe.api.group.Membership;
+import io.floe.api.share.ShareError;
+import io.floe.api.share.ShareException;
+import io.floe.api.share.ShareSession;
 import java.util.concurrent.CompletionStage;
 
 /// The cluster's share groups: the same groups that Kafka's share consumers join.
