@@ -411,7 +411,13 @@ public final class SharePartitionCore {
       LockOwner member, List<Acknowledgement> acknowledgements, long nowMillis) {
     AcknowledgeResult refusal = malformation(acknowledgements);
     for (int i = 0; refusal == null && i < acknowledgements.size(); i++) {
-      refusal = refusal(member, acknowledgements.get(i));
+      Acknowledgement each = acknowledgements.get(i);
+      // As in Kafka, this overlap counts as the acknowledgement of a lock that has just ended.
+      refusal =
+          i > 0 && each.firstOffset() == acknowledgements.get(i - 1).lastOffset()
+              ? new AcknowledgeResult.NotHeld(
+                  "offset " + each.firstOffset() + " is acknowledged twice")
+              : refusal(member, each);
     }
     if (refusal != null) {
       return refusal;
@@ -434,9 +440,9 @@ public final class SharePartitionCore {
   /// Why acknowledgements are invalid whatever the state is, or null.
   public static AcknowledgeResult.@Nullable Malformed malformation(
       List<Acknowledgement> acknowledgements) {
-    long previous = -1;
+    long previous = 0;
     for (Acknowledgement each : acknowledgements) {
-      if (each.firstOffset() <= previous || each.lastOffset() < each.firstOffset()) {
+      if (each.firstOffset() < previous || each.lastOffset() < each.firstOffset()) {
         return new AcknowledgeResult.Malformed(
             "acknowledged ranges must ascend and not overlap, but one is from offset %d to %d"
                 .formatted(each.firstOffset(), each.lastOffset()));

@@ -136,7 +136,8 @@ class ShareLocksTest {
     Class<?> malformed = AcknowledgeResult.Malformed.class;
     Class<?> notHeld = AcknowledgeResult.NotHeld.class;
     return Stream.of(
-        Arguments.of("overlapping", malformed, new long[] {0, 1, 1, 2}),
+        Arguments.of("overlapping", malformed, new long[] {0, 2, 1, 2}),
+        Arguments.of("sharing one offset", notHeld, new long[] {0, 1, 1, 2}),
         Arguments.of("descending", malformed, new long[] {2, 2, 0, 0}),
         Arguments.of("reversed", malformed, new long[] {0, 0, 2, 1}),
         Arguments.of("negative", malformed, new long[] {-1, 0}),

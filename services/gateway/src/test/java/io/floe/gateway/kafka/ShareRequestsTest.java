@@ -93,7 +93,7 @@ final class ShareRequestsTest {
     int epoch = 1;
     for (AcknowledgementBatch invalid :
         List.of(
-            batch(1, 2, ACCEPT),
+            batch(0, 2, ACCEPT),
             batch(4, 3, ACCEPT),
             batch(2, 3),
             batch(2, 4, ACCEPT, ACCEPT),
