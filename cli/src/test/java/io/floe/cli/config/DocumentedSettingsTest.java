@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.HostPort;
 import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.cli.UserPage;
+import io.floe.gateway.share.QueueConfig;
 import io.floe.model.metadata.TopicConfigRules;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -112,7 +113,10 @@ final class DocumentedSettingsTest {
         || List.of(
                 AdminConfigs.REPLICATION_FACTOR,
                 AdminConfigs.REPLICAS_WISHED,
-                AdminConfigs.DAMAGED_SEGMENTS)
+                AdminConfigs.DAMAGED_SEGMENTS,
+                QueueConfig.ORDER,
+                QueueConfig.BACKOFF,
+                QueueConfig.BACKOFF_MAX)
             .contains(key)
         || FILE_OR_HOST.matcher(key).matches();
   }

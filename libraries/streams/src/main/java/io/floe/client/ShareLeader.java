@@ -21,6 +21,8 @@ sealed interface ShareLeader {
     void close();
   }
 
+  /// Opens a channel to the leader.
+  ///
   /// @param onLost receives the cause if the channel ends by itself; must not block
   Channel connect(Consumer<String> onLost);
 

@@ -48,6 +48,8 @@ public final class QueueCheck {
 
   private static final int FINDINGS_PER_RULE_MAX = 20;
 
+  /// A record as a worker received it.
+  ///
   /// @param id of the [KeyedRecord]
   /// @param fetchNanos when the request that acquired it was sent, in the history's time
   public record Delivery(long offset, String id, int count, long fetchNanos) {
@@ -67,6 +69,8 @@ public final class QueueCheck {
     }
   }
 
+  /// A record of the dead-letter topic.
+  ///
   /// @param id of the [KeyedRecord] that it copies; empty without a copy
   public record DeadLetter(long offset, String id, int deliveries) {
 

@@ -63,8 +63,9 @@ public final class ScannedRecords {
   private boolean addBatch(ByteBuffer batches, int at, long end) {
     long base = BatchHeader.baseOffset(batches, at);
     long first = Math.max(base, nextOffset);
+    boolean isHeaderEnough = !hashesKeys && BatchHeader.recordCount(batches, at) == end - base;
     boolean isWhole =
-        !hashesKeys && BatchHeader.recordCount(batches, at) == end - base
+        isHeaderEnough
             ? addDense(first, end)
             : SharedReaders.read(batches, at, records -> addEach(records, first));
     if (isWhole && size > 0) {

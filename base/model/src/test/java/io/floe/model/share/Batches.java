@@ -24,7 +24,8 @@ final class Batches {
   }
 
   static ByteBuffer of(BatchBuilder builder, String keys) {
-    for (char key : keys.toCharArray()) {
+    for (int i = 0; i < keys.length(); i++) {
+      char key = keys.charAt(i);
       long offset = builder.nextOffset();
       builder.append(1_000 + offset, key == '-' ? null : bytes("" + key), bytes("value " + offset));
     }

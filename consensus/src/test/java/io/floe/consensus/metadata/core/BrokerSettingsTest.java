@@ -66,6 +66,7 @@ class BrokerSettingsTest {
 
   @Test
   void everyTopicSettingHasADefault() {
+    cluster.accept(RaiseFeatureLevel.supportedByAll(cluster.state, FeatureLevel.HIGHEST));
     for (TopicConfig config : TopicConfigRules.highest().all()) {
       cluster.accept(set(TopicDefaultNames.brokerName(config), config.defaultValue()));
       assertThat(cluster.topic("plain").configured(config)).isEqualTo(config.defaultValue());

@@ -1,5 +1,9 @@
 package io.floe.gateway.group;
 
+import static io.floe.gateway.share.QueueConfig.BACKOFF;
+import static io.floe.gateway.share.QueueConfig.BACKOFF_MAX;
+import static io.floe.gateway.share.QueueConfig.ORDER;
+
 import io.floe.gateway.share.QueueConfig;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.share.SharePolicy;
@@ -23,9 +27,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: any thread.
 final class QueueConfigs {
-  private static final String ORDER = "floe.share.order";
-  private static final String BACKOFF = "floe.share.retry.backoff.ms";
-  private static final String BACKOFF_MAX = "floe.share.retry.backoff.max.ms";
   private static final String BY_KEY = "key";
   private static final String BY_DURATION = "by_duration:";
   private static final int CACHED_MAX = 1_000;

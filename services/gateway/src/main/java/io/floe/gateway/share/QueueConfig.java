@@ -18,6 +18,11 @@ public record QueueConfig(
     @Nullable String deadLetterTopic,
     boolean copiesRecords) {
 
+  // The names of the group configs that Floe adds to Kafka's.
+  public static final String ORDER = "floe.share.order";
+  public static final String BACKOFF = "floe.share.retry.backoff.ms";
+  public static final String BACKOFF_MAX = "floe.share.retry.backoff.max.ms";
+
   /// The policy for a topic. Records of the group's own dead-letter topic get no dead letter, which
   /// would be delivered and fail again.
   SharePolicy policyFor(String topic) {

@@ -253,7 +253,7 @@ final class SharePartition {
 
   private void awaitLog(long offset, Isolation isolation) {
     // The log may call with its own lock held, and a woken fetch calls the log.
-    Runnable wake = () -> runtime.schedule(() -> update(_ -> isLogAhead = true), 0);
+    Runnable wake = () -> runtime.run(() -> update(_ -> isLogAhead = true), 0);
     PartitionLog.Wait wait =
         isolation == Isolation.READ_COMMITTED
             ? log.awaitStableBeyond(offset, wake)

@@ -192,19 +192,18 @@ public final class SharePartitions implements AutoCloseable {
   }
 
   private void maintainPeriodically() {
-    var _ =
-        runtime.schedule(
-            () -> {
-              maintainPeriodically();
-              maintain();
-              monitor.check();
-            },
-            MAINTENANCE_MILLIS);
+    runtime.run(
+        () -> {
+          maintainPeriodically();
+          maintain();
+          monitor.check();
+        },
+        MAINTENANCE_MILLIS);
   }
 
   private void maintainSoon() {
     if (!partitions.isEmpty() && !isMaintenanceDue.getAndSet(true)) {
-      var _ = runtime.schedule(this::maintain, 0);
+      runtime.run(this::maintain, 0);
     }
   }
 
@@ -218,10 +217,8 @@ public final class SharePartitions implements AutoCloseable {
       } else {
         partition.maintain();
       }
-      if (partition.closed() != null) {
-        partitions.remove(partition.key(), partition);
-      }
     }
+    partitions.values().removeIf(partition -> partition.closed() != null);
   }
 
   /// Ends all waits. The next leader makes the locked records available.

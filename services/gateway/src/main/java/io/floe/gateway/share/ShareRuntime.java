@@ -26,6 +26,11 @@ record ShareRuntime(
     return (System.nanoTime() - ORIGIN_NANOS) / 1_000_000;
   }
 
+  /// As [#schedule], for a task that is never cancelled.
+  void run(Runnable task, long delayMillis) {
+    var _ = schedule(task, delayMillis);
+  }
+
   /// Null if the node is stopping, and the task never runs.
   @Nullable Future<?> schedule(Runnable task, long delayMillis) {
     try {

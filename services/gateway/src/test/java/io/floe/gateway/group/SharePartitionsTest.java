@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
@@ -152,7 +153,12 @@ final class SharePartitionsTest {
                     assertFails(
                         ShareError.NOT_LEADER,
                         () -> GroupNode.join(store.write(key, 5, stateEpoch, stale))));
-        assertThat(GroupNode.join(store.read(key, 5)))
+        // The write was refused as soon as its record was replayed, before the load had ended.
+        StateStore.Stored stored =
+            soon()
+                .ignoreException(CoordinatorLoadInProgressException.class)
+                .until(() -> GroupNode.join(store.read(key, 5)), _ -> true);
+        assertThat(stored)
             .isEqualTo(new StateStore.Stored(new ShareState(3, List.of()), stateEpoch));
       }
     }

@@ -246,8 +246,8 @@ final class ClusterAdminTest {
   }
 
   @Test
-  void hasOnlyTheFeatureOfTransactions() throws Exception {
+  void hasOnlyTheFeaturesOfTransactionsAndShareGroups() throws Exception {
     assertThat(admin.describeFeatures().featureMetadata().get().finalizedFeatures())
-        .containsOnlyKeys("transaction.version");
+        .containsOnlyKeys("transaction.version", "share.version");
   }
 }

@@ -144,7 +144,7 @@ final class LoginTest {
       // Some clients do not ask again after their login.
       assertThat(versions.finalizedFeatures())
           .map(each -> each.name())
-          .containsExactly("transaction.version");
+          .containsExactly("transaction.version", "share.version");
       assertNotServed(client);
     }
     node.awaitAudited("did not log in with SASL; it needs security.protocol=SASL_PLAINTEXT");

@@ -104,6 +104,8 @@ public final class GroupJson {
 
   public record Assignment(String topic, List<Integer> partitions) {}
 
+  /// A group's position in a partition.
+  ///
   /// @param queue null unless the group is a share group
   public record Offset(
       String topic,
