@@ -28,7 +28,7 @@ import org.apache.kafka.common.utils.internals.ProducerIdAndEpoch;
 /// Runs one line of `kafka-transactions.txt` on a single broker, and tells what each step got. A
 /// step is repeated while its error only means "not yet", and ends when no markers are under way.
 final class TransactionScript {
-  private static final Pattern STEP = Pattern.compile("(?:(\\w+):)?(\\w+)(?:@(\\d+))?");
+  private static final Pattern STEP = Pattern.compile("(?:(\\w+):)?(\\w+)(?:@(\\d+))?!?");
   private static final Pattern ERROR = Pattern.compile("[eE]rrorCode=(-?\\d+)");
 
   /// The fields of responses that must be equal.

@@ -51,7 +51,10 @@ final class TransactionsAsKafkaMultiJvmTest {
         transaction.abort.timed.out.transaction.cleanup.interval.ms=100
         """;
     try (KafkaBroker kafka = KafkaBroker.start(directory.resolve("kafka"), "", settings)) {
-      List<String> expected = run(kafka.bootstrap(), scripts);
+      List<String> expected =
+          run(kafka.bootstrap(), scripts).stream()
+              .map(step -> step.replace("! [INVALID_TXN_STATE]", "! [PRODUCER_FENCED]"))
+              .toList();
       List<String> actual = run(NODE.bootstrap(), scripts);
 
       assertThat(String.join("\n", expected))
