@@ -35,6 +35,8 @@ final class ShareReader {
   /// Sizes the next read, so that a small acquisition does not read a megabyte.
   private volatile int bytesPerOffset = 1_024;
 
+  private volatile int bytesPerBatch;
+
   ShareReader(PartitionLog log, Executor readers) {
     this.log = log;
     this.readers = readers;
@@ -167,9 +169,10 @@ final class ShareReader {
 
   private CompletableFuture<Void> read(
       long offset, long span, Isolation isolation, Consumer<LogRead> reading) {
-    // An eighth more, because a slice ends with the last batch that fits whole.
-    long wanted = Math.min(span, READ_BYTES_MAX) * bytesPerOffset;
-    int bytesMax = (int) Math.min(wanted + wanted / 8, READ_BYTES_MAX);
+    // A read returns whole batches, so the offsets may begin and end in a batch of their own. One
+    // that falls short splits the records between two fetches, and each costs a round trip.
+    long wanted = Math.min(span, READ_BYTES_MAX) * bytesPerOffset + 2L * bytesPerBatch;
+    int bytesMax = (int) Math.min(wanted, READ_BYTES_MAX);
     Consumer<LogRead> closing =
         read -> {
           try {
@@ -194,6 +197,7 @@ final class ShareReader {
       ByteBuffer batches = found.slice().asBuffer();
       long offsets = found.nextOffset() - BatchHeader.baseOffset(batches, batches.position());
       bytesPerOffset = (int) Math.max(1, batches.remaining() / Math.max(1, offsets));
+      bytesPerBatch = BatchHeader.sizeBytes(batches, batches.position());
       return batches;
     } catch (IOException e) {
       throw unreadable(Problem.describe(e));
