@@ -38,6 +38,7 @@
     <module>actors</module>
     <module>services/gateway</module>
     <module>services/s3</module>
+    <module>services/schemas</module>
     <module>libraries/admin-client</module>
     <module>services/server</module>
     <module>tooling/test-cluster</module>
@@ -101,6 +102,11 @@
     <zstd.version>1.5.7-28</zstd.version>
     <lz4.version>1.13.0</lz4.version>
     <snappy.version>1.1.10.12</snappy.version>
+    <avro.version>1.12.2</avro.version>
+    <wire.version>7.2.2</wire.version>
+    <protobuf.version>4.36.2</protobuf.version>
+    <google-protos.version>2.63.1</google-protos.version>
+    <gson.version>2.15.0</gson.version>
     <re2j.version>1.8</re2j.version>
     <yammer.version>2.2.0</yammer.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -181,6 +187,12 @@
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>
+      <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>${avro.version}</version></dependency>
+      <dependency><groupId>com.squareup.wire</groupId><artifactId>wire-schema-jvm</artifactId><version>${wire.version}</version></dependency>
+      <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
+      <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version></dependency>
+      <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>${google-protos.version}</version></dependency>
+      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>com.yammer.metrics</groupId><artifactId>metrics-core</artifactId><version>${yammer.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
@@ -224,6 +236,7 @@
       <dependency><groupId>io.floe</groupId><artifactId>floe-admin-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-s3</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.floe</groupId><artifactId>floe-schemas</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-streams</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-embedded</artifactId><version>${project.version}</version></dependency>

@@ -27,6 +27,7 @@
     </dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-admin-client</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-http</artifactId></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-schemas</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-s3</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>

@@ -24,7 +24,9 @@ check_console() (
     npm ci --ignore-scripts --no-audit --no-fund --no-update-notifier || exit
   fi
   printf '+ npm run check\n' >&2
-  npm run --no-update-notifier check
+  npm run --no-update-notifier check || exit
+  cd -- "$CHECKOUT/multi-jvm-tests" || exit
+  "$CHECKOUT/services/http/node_modules/.bin/eslint" --config ../services/http/eslint.config.js src/test/js
 )
 
 # Starts the checks in the background, or says that they are skipped. Sets console_check.

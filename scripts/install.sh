@@ -175,7 +175,7 @@ ensure_chromium() {
   command -v chromedriver >/dev/null || install_package chromium-driver chromedriver || true
 }
 
-# Installs Kafka clients for Go and Python into target/kafka-clients, where those languages are there
+# Installs Kafka clients for Go, Python and JavaScript into target/kafka-clients, where those languages are there
 # and that is allowed. Without them their tests are skipped.
 ensure_kafka_clients() {
   [[ ${FLOE_NO_INSTALL:-0} != 1 ]] || return 0
@@ -197,6 +197,16 @@ ensure_kafka_clients() {
     else
       rm -rf -- "$home/python"
       printf 'floe: the Python clients were not installed; see %s\n' "$log" >&2
+    fi
+  fi
+  if command -v npm >/dev/null && ! cmp -s "$sources/js/package-lock.json" "$home/js/package-lock.json"; then
+    printf 'floe: installing the JavaScript client in %s (FLOE_NO_INSTALL=1 forbids it) …\n' "$home" >&2
+    mkdir -p -- "$home/js"
+    cp -- "$sources"/js/package*.json "$home/js/"
+    if ! (cd -- "$home/js" && timeout --foreground 300 npm ci --ignore-scripts --no-audit --no-fund) \
+      >>"$log" 2>&1 </dev/null 9>&-; then
+      rm -rf -- "$home/js"
+      printf 'floe: the JavaScript client was not installed; see %s\n' "$log" >&2
     fi
   fi
 }

@@ -22,6 +22,7 @@ import io.floe.cli.process.NodeProcessException;
 import io.floe.cli.records.ConsumeCommand;
 import io.floe.cli.records.ProduceCommand;
 import io.floe.cli.recovery.MetadataCommands;
+import io.floe.cli.schema.SchemaCommand;
 import io.floe.cli.security.AclCommand;
 import io.floe.cli.security.QuotaCommand;
 import io.floe.cli.security.SecurityCommand;
@@ -65,6 +66,7 @@ import picocli.CommandLine.Spec;
       DebugCommand.class,
       SegmentCommand.class,
       TieringCommand.class,
+      SchemaCommand.class,
       GroupCommand.class,
       TransactionCommand.class,
       SecurityCommand.class,

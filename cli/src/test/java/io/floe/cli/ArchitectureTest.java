@@ -38,6 +38,7 @@ final class ArchitectureTest {
           entry("storage-io", Set.of()),
           entry("storage", Set.of("storage-io")),
           entry("s3", Set.of("storage-io")),
+          entry("schemas", Set.of()),
           entry("journal", Set.of("storage", "storage-io")),
           entry("embedded", Set.of("storage", "storage-io")),
           entry(
@@ -46,12 +47,20 @@ final class ArchitectureTest {
           entry("gateway", Set.of("api", "security")),
           entry("streams", Set.of("api")),
           entry("admin-client", Set.of("api")),
-          entry("http", Set.of("api", "security")),
+          entry("http", Set.of("api", "security", "schemas")),
           entry("server", Set.of("api", "security", "actors")),
           entry("client", Set.of("api", "actors", "server", "streams")),
           entry(
               "cli",
-              Set.of("api", "security", "actors", "server", "admin-client", "http", "storage")));
+              Set.of(
+                  "api",
+                  "security",
+                  "actors",
+                  "server",
+                  "admin-client",
+                  "http",
+                  "schemas",
+                  "storage")));
 
   private static final Pattern LOCATION =
       Pattern.compile(".*/([a-z0-9-]+)/target/(classes/|floe-).*");
@@ -124,6 +133,12 @@ final class ArchitectureTest {
   @Test
   void onlyTheS3ModuleUsesTheAwsSdk() {
     onlyUsedBy("software.amazon..", "s3");
+  }
+
+  @Test
+  void onlyTheSchemasModuleUsesTheFormatsLibraries() {
+    Stream.of("org.apache.avro..", "com.google.protobuf..", "com.squareup..", "com.networknt..")
+        .forEach(library -> onlyUsedBy(library, "schemas"));
   }
 
   @Test

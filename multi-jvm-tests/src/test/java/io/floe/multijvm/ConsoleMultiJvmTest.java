@@ -132,6 +132,61 @@ final class ConsoleMultiJvmTest {
   }
 
   @Test
+  void showsSchemasAsTextAndDecodesAndSearchesRecords() throws Exception {
+    String subject = "<img src=x>/typed";
+    String schema =
+        "{'type':'record','name':'A','doc':'<script>alert(1)</script>','fields':[{'name':'n','type':'long'}%s]}"
+            .replace('\'', '"');
+    String node = CONSOLE.cluster().bootstrap(1);
+    for (String more :
+        List.of("", ",{\"name\":\"note\",\"type\":\"string\",\"default\":\"<b>\"}")) {
+      Commands.floe(
+              schema.formatted(more),
+              "schema",
+              "register",
+              subject,
+              "-",
+              "--format",
+              "avro",
+              "-b",
+              node)
+          .ok();
+    }
+    CONSOLE.createTopic("typed", 1);
+    Commands.floe(
+            "{\"n\":12345}\n{\"n\":6}", "produce", "typed", "--value-schema", subject, "-b", node)
+        .ok();
+    CONSOLE.produce(List.of(new ProducerRecord<>("typed", new byte[] {0, 0, 0, 9, 9, -1})));
+
+    CONSOLE.open("schemas");
+    browser.awaitColumn("Subjects", "Versions", List.of("2"));
+    browser.click(subject);
+    browser.awaitText("pre.schema", "<script>alert(1)</script>", "\"note\"");
+    browser.click("Since version 1");
+    browser.awaitText("main", "Changes from version 1 to 2", "5 lines added, 0 removed");
+    assertThat(
+            browser.script(
+                "return [...document.querySelectorAll('ins')].map((e) => e.textContent).join('')"))
+        .asString()
+        .contains("<b>");
+    assertThat(browser.script("return document.querySelector('main :is(img, script, b)')"))
+        .isNull();
+    browser.choose("Compare with", "Nothing");
+    browser.choose("Show", "Version 1");
+    eventually(() -> assertThat(browser.text("pre.schema")).doesNotContain("note"));
+
+    CONSOLE.open("topics/typed");
+    browser.click("Open offset 2 of partition 0");
+    browser.awaitText("dialog", "Shown raw: there is no schema with id 2313");
+    browser.click("Next row");
+    browser.awaitText("dialog", "Decoded", "schema id 2", "\"n\": 6");
+    browser.click("Close");
+    browser.type("Search", "12345");
+    browser.click("Show");
+    browser.awaitColumn("Records", "Value", List.of("{\"n\":12345,\"note\":\"<b>\"}"));
+  }
+
+  @Test
   void createsACompactedTopicAndCompactsIt() throws Exception {
     CONSOLE.open("topics");
     browser.click("Create topic");

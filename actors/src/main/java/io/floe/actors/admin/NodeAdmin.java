@@ -15,6 +15,7 @@ import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.admin.MetadataBackup;
 import io.floe.api.admin.PlannedMove;
 import io.floe.api.admin.Reassignment;
+import io.floe.api.admin.SchemaAdmin;
 import io.floe.api.admin.SecurityAdmin;
 import io.floe.api.admin.StoreUsage;
 import io.floe.api.admin.StoredReplica;
@@ -134,6 +135,11 @@ public final class NodeAdmin implements Admin {
   /// that no operation leads to; front ends cannot see it.
   public CompletionStage<CommandResult> submit(MetadataCommand command) {
     return changes.submit(command);
+  }
+
+  @Override
+  public SchemaAdmin schemas() {
+    return new NodeSchemaAdmin(node, quorum);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.floe.actors.partition;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.api.log.AppendResult;
 import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.consensus.metadata.core.SchemaEvent;
 import io.floe.consensus.metadata.core.TieringEvent;
 import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
 import io.floe.consensus.replication.core.lifecycle.ReplicaExchange;
@@ -95,6 +96,7 @@ public final class Partitions {
         case MetadataEvent.CompactionEvent compaction -> compactionChanged(compaction.partition());
         case TieringEvent.OfChain tiering -> chainChanged(tiering.partition());
         case TieringEvent.StateSet tiering -> {}
+        case SchemaEvent schemas -> {}
         case MetadataEvent.ClusterFounded founded -> {}
         case MetadataEvent.FeatureLevelRaised raised -> {}
         case MetadataEvent.NodeRegistered registered -> {}

@@ -62,8 +62,12 @@ public final class ApiClient implements AutoCloseable {
 
   /// Sends a request whose body, if it has one, is a record or map.
   public JsonNode send(String method, String target, @Nullable Object body) {
-    return transport.object(
-        transport.exchange(method, target, body == null ? null : Json.write(body)));
+    return transport.object(exchange(method, target, body));
+  }
+
+  /// As [#send], for a response that need not be an object.
+  public byte[] exchange(String method, String target, @Nullable Object body) {
+    return transport.exchange(method, target, body == null ? null : Json.write(body));
   }
 
   /// The first page of a list, with the items of all pages.

@@ -52,7 +52,7 @@ final class KafkaTransport implements Transport {
       throw notFloe("its response is malformed" + (isChange ? UNKNOWN_OUTCOME : ""));
     }
     if (!response.isSuccess()) {
-      throw failure(response, isChange);
+      throw failure(response, isChange).withStatus(problemStatus(response));
     }
     return response.body();
   }
@@ -65,6 +65,13 @@ final class KafkaTransport implements Transport {
     } catch (IllegalArgumentException _) {
       throw CommandFailure.usage("the names in this request are too long");
     }
+  }
+
+  /// An older node's 404 for the whole route does not say that a name is unknown.
+  private int problemStatus(ApiResponse response) {
+    return object(response.body()).path("type").asText().endsWith(":unknown-route")
+        ? 0
+        : response.status();
   }
 
   private CommandFailure failure(ApiResponse response, boolean isChange) {

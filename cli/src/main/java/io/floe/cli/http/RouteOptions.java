@@ -78,11 +78,13 @@ public final class RouteOptions {
     }
   }
 
-  private ApiClient client() {
+  /// For a command that makes several calls. It must be closed.
+  public ApiClient client() {
     return ApiClient.overKafka(node.address(), node.profile());
   }
 
-  private void print(JsonNode response, Supplier<List<String>> text) {
+  /// Prints a response, or without `--json` the lines.
+  public void print(JsonNode response, Supplier<List<String>> text) {
     try (StandardOutput out = StandardOutput.open()) {
       if (isJson) {
         out.write(Json.write(response));

@@ -27,14 +27,19 @@ public final class ProfileOption {
   public Profile get() {
     if (loaded == null) {
       String name = file == null ? System.getenv().getOrDefault(VARIABLE, "") : file;
-      Consumer<String> warn =
-          warning -> Terminal.standardError().warn("profile " + name + ": " + warning);
-      try {
-        loaded = name.isEmpty() ? Profile.NONE : Profile.load(Path.of(name), warn);
-      } catch (InvalidPathException e) {
-        throw CommandFailure.usage("profile " + e.getMessage());
-      }
+      loaded = load(name);
     }
     return loaded;
+  }
+
+  /// An empty name means no profile.
+  public static Profile load(String name) {
+    Consumer<String> warn =
+        warning -> Terminal.standardError().warn("profile " + name + ": " + warning);
+    try {
+      return name.isEmpty() ? Profile.NONE : Profile.load(Path.of(name), warn);
+    } catch (InvalidPathException e) {
+      throw CommandFailure.usage("profile " + e.getMessage());
+    }
   }
 }

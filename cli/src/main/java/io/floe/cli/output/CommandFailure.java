@@ -8,6 +8,7 @@ public final class CommandFailure extends RuntimeException {
   @Serial private static final long serialVersionUID = 1;
 
   private final int exitCode;
+  private int status;
 
   public CommandFailure(String message) {
     super(message);
@@ -27,6 +28,18 @@ public final class CommandFailure extends RuntimeException {
   /// A command line that can never be right.
   public static CommandFailure usage(String message) {
     return new CommandFailure(message, ExitCodes.USAGE);
+  }
+
+  /// This failure as the result of a response with an HTTP status.
+  @SuppressWarnings("CanIgnoreReturnValueSuggester")
+  public CommandFailure withStatus(int httpStatus) {
+    status = httpStatus;
+    return this;
+  }
+
+  /// The status of the response that caused it; 0 if none did.
+  public int status() {
+    return status;
   }
 
   public int exitCode() {

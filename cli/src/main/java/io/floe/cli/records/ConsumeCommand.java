@@ -3,6 +3,7 @@ package io.floe.cli.records;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ConsumeOptions;
 import io.floe.adminclient.ConsumedRecords;
+import io.floe.adminclient.RemoteRecord;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.ConsumeFrom;
 import io.floe.cli.options.HelpOption;
@@ -14,6 +15,7 @@ import io.floe.model.transaction.Isolation;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,6 +35,7 @@ import picocli.CommandLine.Parameters;
       "  floe consume orders --from 2026-01-31T12:00:00Z --count 10",
       "  floe consume orders --from 1h          # the last hour, then wait for more",
       "  floe consume orders --partition 2 --from 1500",
+      "  floe consume orders --decode           # Avro, Protobuf or JSON Schema as JSON",
       "  floe consume orders --group billing    # shares the partitions with others",
       "  floe consume jobs --share-group workers  # shares the records with others",
       "",
@@ -120,6 +123,15 @@ public final class ConsumeCommand implements Runnable {
   @Option(names = "--json", description = "Print one JSON object per line, with all fields.")
   boolean isJson;
 
+  @Option(
+      names = "--decode",
+      description =
+          "Print values as JSON, decoded with their registered schemas. Others are printed raw, with a warning.")
+  boolean decodesValues;
+
+  @Option(names = "--decode-keys", description = "The same for keys, and print them.")
+  boolean decodesKeys;
+
   @Override
   public void run() {
     if (count < -1) {
@@ -133,9 +145,10 @@ public final class ConsumeCommand implements Runnable {
     try (NormalEnd end = NormalEnd.install();
         StandardOutput out = StandardOutput.open();
         ClusterConnection log = node.connect();
+        DecodedFields decoded = new DecodedFields(node, decodesKeys, decodesValues);
         ConsumedRecords records = source.apply(log)) {
       end.stopBy(records::stop);
-      RecordPrinter printer = new RecordPrinter(out, fields, isJson);
+      RecordPrinter printer = new RecordPrinter(out, printedFields(), isJson);
       while (true) {
         if (!records.hasBuffered()) {
           // About to wait: whoever reads the pipe wants what is here.
@@ -145,11 +158,18 @@ public final class ConsumeCommand implements Runnable {
         if (!records.hasNext()) {
           break;
         }
-        printer.print(records.next());
+        RemoteRecord record = records.next();
+        printer.print(record, decoded.key(record), decoded.value(record));
       }
       out.flush();
       records.processed();
     }
+  }
+
+  private List<RecordPrinter.Field> printedFields() {
+    return decodesKeys && !fields.contains(RecordPrinter.Field.KEY)
+        ? Stream.concat(fields.stream(), Stream.of(RecordPrinter.Field.KEY)).toList()
+        : fields;
   }
 
   private Function<ClusterConnection, ConsumedRecords> partitionSource() {

@@ -38,7 +38,9 @@ final class JsonRecord {
           "timestamp",
           "partition",
           "offset",
-          "topic");
+          "topic",
+          "decodedKey",
+          "decodedValue");
   private static final List<String> HEADER_FIELDS = List.of("name", "value", "valueBase64");
 
   /// -1 if the line has none.
@@ -103,7 +105,7 @@ final class JsonRecord {
             timestamp = number(json, field, Long.MAX_VALUE, "milliseconds since 1970");
         case "partition" ->
             partition = (int) number(json, field, Integer.MAX_VALUE, "a partition's number");
-        default -> json.skipChildren(); // Where the record was read.
+        default -> json.skipChildren(); // Where the record was read, and how it was decoded.
       }
     }
     if (!seen.contains("value")) {

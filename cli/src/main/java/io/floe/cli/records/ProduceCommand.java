@@ -13,6 +13,7 @@ import io.floe.cli.output.Json;
 import io.floe.cli.output.NormalEnd;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
+import io.floe.cli.schema.EncodingOptions;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -47,9 +48,10 @@ import picocli.CommandLine.Parameters;
       "  printf 'alice:42\\nbob:7\\n' | floe produce scores --key-separator :",
       "  floe produce orders --text < saved-on-windows.csv",
       "  floe consume orders --until-end --json | floe produce copy --from-json",
+      "  echo '{\"id\":7}' | floe produce orders --value-schema orders-value",
       "",
-      "Without --text or --from-json, each line is stored byte for byte, without its",
-      "line feed.",
+      "Without --text, --from-json or a schema, each line is stored byte for byte,",
+      "without its line feed.",
       "",
       "With --acks all (the default) the command exits with 0 only when every record",
       "is synced on a quorum of disks (only written, for topics with",
@@ -60,6 +62,8 @@ public final class ProduceCommand implements Runnable {
   @Mixin HelpOption help = new HelpOption();
 
   @Mixin BootstrapOption node = new BootstrapOption();
+
+  @Mixin EncodingOptions encoding = new EncodingOptions();
 
   @Parameters(paramLabel = "TOPIC", description = "The topic.")
   String topic = "";
@@ -166,6 +170,7 @@ public final class ProduceCommand implements Runnable {
   }
 
   private void requireCompatibleOptions() {
+    encoding.check(isFromJson || keySeparator != null);
     if (isFromJson && keySeparator != null) {
       throw CommandFailure.usage("--key-separator: with --from-json the lines name their keys");
     }
@@ -178,9 +183,14 @@ public final class ProduceCommand implements Runnable {
   }
 
   private ProduceInput records(FileChannel input, ClusterConnection log, Terminal terminal) {
+    ProduceInput lines = lines(input, log, terminal);
+    return encoding.isGiven() ? new EncodedInput(lines, encoding.load(node)) : lines;
+  }
+
+  private ProduceInput lines(FileChannel input, ClusterConnection log, Terminal terminal) {
     InputStream in = Channels.newInputStream(input);
     if (!isFromJson) {
-      return new InputRecords(in, isText, keySeparator, terminal);
+      return new InputRecords(in, isText || encoding.isGiven(), keySeparator, terminal);
     }
     return new JsonInput(
         in, keepsPartitions ? number -> log.topics().requirePartition(topic, number) : null);

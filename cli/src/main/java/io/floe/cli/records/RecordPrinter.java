@@ -5,6 +5,7 @@ import io.floe.adminclient.RemoteHeader;
 import io.floe.adminclient.RemoteRecord;
 import io.floe.cli.output.Json;
 import io.floe.cli.output.StandardOutput;
+import io.floe.schemas.Decoded;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -36,7 +37,7 @@ public final class RecordPrinter {
     this.isJson = isJson;
   }
 
-  void print(RemoteRecord record) {
+  void print(RemoteRecord record, @Nullable Decoded key, @Nullable Decoded value) {
     print(
         record.topic(),
         record.partition(),
@@ -44,7 +45,9 @@ public final class RecordPrinter {
         record.timestamp(),
         record.key(),
         record.value(),
-        record.headers());
+        record.headers(),
+        key,
+        value);
   }
 
   void print(
@@ -54,7 +57,9 @@ public final class RecordPrinter {
       long timestamp,
       byte @Nullable [] key,
       byte @Nullable [] value,
-      List<RemoteHeader> headers) {
+      List<RemoteHeader> headers,
+      @Nullable Decoded decodedKey,
+      @Nullable Decoded decodedValue) {
     if (isJson) {
       Json.line(
           out,
@@ -62,12 +67,14 @@ public final class RecordPrinter {
             json.writeStringField("topic", topic);
             json.writeNumberField("partition", partition);
             writeFields(json, offset, timestamp, key, value, headers);
+            DecodedFields.write(json, "decodedKey", decodedKey);
+            DecodedFields.write(json, "decodedValue", decodedValue);
           });
       return;
     }
     for (Field field : fields) {
       switch (field) {
-        case KEY -> bytes(key);
+        case KEY -> bytes(DecodedFields.printed(key, decodedKey));
         case OFFSET -> text(Long.toString(offset));
         case TIMESTAMP -> text(timestamp < 0 ? "" : Instant.ofEpochMilli(timestamp).toString());
         case PARTITION -> text(Integer.toString(partition));
@@ -75,7 +82,7 @@ public final class RecordPrinter {
       }
       out.write('\t');
     }
-    bytes(value);
+    bytes(DecodedFields.printed(value, decodedValue));
     out.write('\n');
   }
 

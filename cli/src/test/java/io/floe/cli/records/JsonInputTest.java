@@ -30,7 +30,8 @@ final class JsonInputTest {
       byte @Nullable [] key, byte @Nullable [] value, List<RemoteHeader> headers) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (StandardOutput out = new StandardOutput(bytes)) {
-      new RecordPrinter(out, List.of(), true).print("t", 2, 40, 1234, key, value, headers);
+      new RecordPrinter(out, List.of(), true)
+          .print("t", 2, 40, 1234, key, value, headers, null, null);
     }
     return bytes.toString(UTF_8);
   }

@@ -25,7 +25,8 @@ final class RecordPrinterTest {
       RemoteHeader... headers) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (StandardOutput out = new StandardOutput(bytes)) {
-      new RecordPrinter(out, fields, isJson).print("t", 2, 40, TIME, key, value, List.of(headers));
+      new RecordPrinter(out, fields, isJson)
+          .print("t", 2, 40, TIME, key, value, List.of(headers), null, null);
     }
     return bytes.toString(StandardCharsets.UTF_8);
   }

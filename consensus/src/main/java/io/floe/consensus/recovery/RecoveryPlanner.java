@@ -182,6 +182,9 @@ public final class RecoveryPlanner {
     draft.nextEpoch += margins.epochs();
     draft.nextSegmentId = Math.addExact(draft.nextSegmentId, margins.segmentIds());
     draft.nextProducerId = Math.addExact(draft.nextProducerId, margins.producerIds());
+    if (surviving.featureLevel().isAtLeast(FeatureLevel.SCHEMAS)) {
+      draft.schemas = surviving.schemas().skipping(margins.schemaIds());
+    }
   }
 
   private void recover(TopicRecord topic) {
@@ -260,6 +263,12 @@ public final class RecoveryPlanner {
       warnings.add(
           "Users, passwords, ACLs and quotas are those of the surviving entry. Deleted users,"
               + " earlier passwords and revoked rights may be back: review them.");
+    }
+    if (state.featureLevel().isAtLeast(FeatureLevel.SCHEMAS)) {
+      warnings.add(
+          ("Schemas that were registered after the surviving entry are lost, and records that name them"
+                  + " cannot be decoded. The next schema id jumps from %s to %s, so that theirs are not reused.")
+              .formatted(surviving.schemas().nextId(), state.schemas().nextId()));
     }
     if (state.topics().stream().anyMatch(topic -> topic.replicationFactor() > state.takerCount())) {
       warnings.add(

@@ -342,7 +342,7 @@ class RecoveryPlannerTest {
   @Test
   void refusesAPlanThatAnotherReleaseWouldDeriveDifferently() throws Exception {
     RecoveryInput input = new RecoveryInput(List.of(survivor(1)), null, "fire", 5);
-    byte[] file = RecoveryCodec.encode(RecoveryPlanner.plan(input, new Margins(1, 1, 1, 1)));
+    byte[] file = RecoveryCodec.encode(RecoveryPlanner.plan(input, new Margins(1, 1, 1, 1, 1)));
 
     assertThatThrownBy(() -> RecoveryCodec.decodePlan(file))
         .hasMessageContaining("would recover differently");

@@ -7,6 +7,7 @@ import io.floe.http.diagnostics.Diagnostics;
 import io.floe.http.listener.Endpoints;
 import io.floe.http.listener.Limits;
 import io.floe.http.metrics.MetricsEndpoint;
+import io.floe.http.registry.RegistryRoutes;
 import io.floe.http.rest.Api;
 import io.floe.http.rest.ApiRequest;
 import io.floe.http.rest.ApiResponse;
@@ -17,6 +18,7 @@ import io.floe.http.v1.DiagnosticsRoutes;
 import io.floe.http.v1.Routes;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.Resource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -46,13 +48,13 @@ final class NodeEndpoints implements Endpoints {
   /// Starts to answer the requests that other nodes forward, and those of the Kafka listener.
   synchronized Api serveWithoutListener(LogService node) {
     metrics.attach(node);
-    Api api =
-        Api.serve(
-            node,
-            Routes.all(
-                diagnosticsRoutes(),
-                settings.defaultReplicationFactor(),
-                settings.security().node().mode()));
+    List<Route> routes = new ArrayList<>(RegistryRoutes.all());
+    routes.addAll(
+        Routes.all(
+            diagnosticsRoutes(),
+            settings.defaultReplicationFactor(),
+            settings.security().node().mode()));
+    Api api = Api.serve(node, routes);
     Limits limits = settings.limits();
     tunnel =
         new TunnelEndpoint(

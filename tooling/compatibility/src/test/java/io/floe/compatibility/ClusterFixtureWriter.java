@@ -108,16 +108,16 @@ final class ClusterFixtureWriter implements AutoCloseable {
   }
 
   private void tieredRun(Path store) throws Exception {
-    String bootstrap =
+    JsonNode ready =
         start(
-                "floe.metadata.snapshot-entries=25",
-                "floe.retention.check-interval=200ms",
-                "floe.tiering.url=file://" + store,
-                "floe.tiering.interval=1s",
-                "floe.tiering.points-kept=2",
-                "floe.tiering.sweep-interval=1s")
-            .path("kafka")
-            .asText();
+            "floe.metadata.snapshot-entries=25",
+            "floe.retention.check-interval=200ms",
+            "floe.tiering.url=file://" + store,
+            "floe.tiering.interval=1s",
+            "floe.tiering.points-kept=2",
+            "floe.tiering.sweep-interval=1s");
+    String bootstrap = ready.path("kafka").asText();
+    useLevelNine(ready, "first");
     try (KafkaClients kafka = new KafkaClients(bootstrap)) {
       contents.add(line("cluster", Await.result(kafka.admin().describeCluster().clusterId())));
       contents.add(line("level", level));
@@ -165,6 +165,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
       useLevelFive(kafka, "first.table");
       useLevelSix(kafka, "log.roll.ms", "1209600000", "leader");
       useLevelEight(kafka, "first");
+      useLevelNine(ready, "first");
       create(kafka, "orders", 3, Map.of("segment.bytes", "4096", "max.message.bytes", "200000"));
       create(kafka, "trimmed", 2, Map.of("floe.segment.records", "10"));
       create(kafka, "payments", 1, Map.of("floe.segment.records", "3"));
@@ -202,6 +203,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
       useLevelFive(kafka, "second.table");
       useLevelSix(kafka, "message.max.bytes", "2000000", "follower");
       useLevelEight(kafka, "second");
+      useLevelNine(ready, "second");
       deleteTopic(kafka, "deleted");
       deleteTopic(kafka, "recreated");
       create(kafka, "recreated", 1, Map.of());
@@ -299,6 +301,12 @@ final class ClusterFixtureWriter implements AutoCloseable {
     contents.addAll(ShareContents.write(kafka, group, queue, deadLetters));
   }
 
+  private void useLevelNine(JsonNode ready, String run) throws Exception {
+    if (level >= 9) {
+      contents.addAll(SchemaContents.write(ready, run));
+    }
+  }
+
   /// Assigns replicas in each of the three ways that Kafka has.
   private void assignReplicas(KafkaClients kafka, String name) throws Exception {
     Map<String, String> configs = Map.of("retention.ms", "-1");
@@ -364,6 +372,9 @@ final class ClusterFixtureWriter implements AutoCloseable {
     }
     if (FeatureLevels.highest() >= 8) {
       settings.add("floe.groups.kafka.share.coordinator.state.topic.num.partitions=2");
+    }
+    if (FeatureLevels.highest() >= 9) {
+      settings.add("floe.http.listen=\"127.0.0.1:0\"");
     }
     if (level >= 6) {
       settings.add("floe.topic-defaults.log.retention.hours=720");

@@ -19,6 +19,8 @@ final class FloeProcess implements AutoCloseable {
   static final String MAIN = "io.floe.cli.Floe";
   private static final String READY = "READY ";
 
+  private JsonNode ready;
+
   private final Process process;
   private final Path errors;
   private final BufferedReader output;
@@ -66,6 +68,13 @@ final class FloeProcess implements AutoCloseable {
 
   /// Waits for the first line of `floe start` and returns its JSON object.
   JsonNode awaitReady() throws Exception {
+    if (ready == null) {
+      ready = readReady();
+    }
+    return ready;
+  }
+
+  private JsonNode readReady() throws Exception {
     String line = readLine();
     if (line == null || !line.startsWith(READY)) {
       throw new AssertionError("expected a READY line but got " + line + "\n" + errors());

@@ -38,6 +38,10 @@ final class StoredBackupTest {
     assertThat(report.path("previousClusterId").asText())
         .isEqualTo(select(stored, "cluster").getFirst().get(1));
     assertThat(report.path("featureLevel").asInt()).isEqualTo(FeatureLevels.of(stored));
+    if (FeatureLevels.of(stored) >= 9) {
+      // Two runs have registered five schemas each.
+      assertThat(report.path("warnings").toString()).contains("schema id jumps from 11 to 1000011");
+    }
     assertThat(report.path("partitions"))
         .filteredOn(each -> !INTERNAL_TOPICS.contains(each.path("topic").asText()))
         .map(each -> each.path("topic").asText() + "-" + each.path("partition").asInt())

@@ -57,7 +57,7 @@ final class StoredClusterTest {
   private static final String FIRST_RELEASE = "f4bb073f";
   private static final String LAST_RELEASE = "13060593";
   private static final String CHECKED_ELSEWHERE =
-      "(sequence|level|transactional|open|share|unfinished) .*";
+      "(sequence|level|transactional|open|share|unfinished|schema|schema-again) .*";
   private static final String APPEND_TIME = "message.timestamp.type=LogAppendTime";
 
   @TempDir private Path directory;
@@ -72,6 +72,7 @@ final class StoredClusterTest {
     try (FloeProcess node = startOneNode(directory)) {
       JsonNode ready = node.awaitReady();
       checkAndExtend(List.of(ready.path("kafka").asText()));
+      SchemaContents.check(ready, expected);
       String cursor = select(expected, line("commit", WALRUS_GROUP)).getFirst().get(3);
       try (WalrusClient walrus = new WalrusClient(ready.path("walrus").asText())) {
         assertThat(walrus.call("GET " + WALRUS_TOPIC)).isEqualTo("OK job " + cursor);
@@ -83,7 +84,8 @@ final class StoredClusterTest {
 
   private static FloeProcess startOneNode(Path directory, String... options) throws IOException {
     List<String> start = new ArrayList<>(List.of("start", "--cluster", "127.0.0.1:0"));
-    start.addAll(List.of("--kafka", "127.0.0.1:0", "--walrus", "127.0.0.1:0"));
+    start.addAll(
+        List.of("--kafka", "127.0.0.1:0", "--walrus", "127.0.0.1:0", "--http", "127.0.0.1:0"));
     start.addAll(List.of("--data-dir", directory.resolve("node-1").toString()));
     NO_EXPIRY.forEach((key, value) -> start.addAll(List.of("--set", key + "=" + value)));
     if (Files.exists(directory.resolve(ClusterFixtureWriter.SECOND_DISK))) {
@@ -125,6 +127,7 @@ final class StoredClusterTest {
 
     try (FloeProcess node = startOneNode(restored, "--config", config);
         KafkaClients kafka = new KafkaClients(node.awaitReady().path("kafka").asText())) {
+      SchemaContents.check(node.awaitReady(), expected);
       // A restored cluster has a new id, and no transactional ids.
       expected.removeIf(line -> line.matches("(cluster|producer) .*"));
       expected.add(line("cluster", Await.result(kafka.admin().describeCluster().clusterId())));
@@ -311,7 +314,9 @@ final class StoredClusterTest {
   /// Only a delivery shows a record's state, so this check can run only once.
   private void checkShareGroups(KafkaClients kafka) throws Exception {
     List<String> stored =
-        expected.stream().filter(line -> line.matches("(share|unfinished) .*")).toList();
+        expected.stream()
+            .filter(line -> line.matches("(share|unfinished|schema|schema-again) .*"))
+            .toList();
     assertThat(ShareContents.drain(kafka, stored)).containsExactlyInAnyOrderElementsOf(stored);
     expected.removeAll(stored);
   }

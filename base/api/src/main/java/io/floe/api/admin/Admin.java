@@ -35,6 +35,9 @@ public interface Admin {
   /// The object store: its state, its verification, and the pins of restored clusters.
   TieringAdmin tiering();
 
+  /// The state of the schema registry.
+  SchemaAdmin schemas();
+
   // Topics
 
   /// Creates a topic, and completes when the live nodes know it. Only [Caller#NODE] may create an

@@ -109,6 +109,8 @@ public enum Limit {
   USERS(fixed("the users of a cluster"), "delete unused users"),
   ACLS(fixed("ACLs"), "replace literal ACLs by prefixed ones"),
   QUOTA_ENTITIES(fixed("the quotas of a cluster"), "replace single quotas by a default"),
+  SCHEMA_BYTES(fixed("the size of a schema"), "split the schema with references"),
+  SCHEMAS(fixed("the size of the schema registry"), "delete unused subjects permanently"),
   METADATA_CHANGES(fixed("metadata changes"), "make fewer or smaller changes at once");
 
   /// @param change how an operator changes the limit; null if it is fixed

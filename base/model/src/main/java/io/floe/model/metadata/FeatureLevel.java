@@ -55,10 +55,14 @@ public enum FeatureLevel {
   SHARE_GROUPS(
       8,
       "Consumers can form share groups, whose state is kept in the topic __share_group_state.",
-      "Topics accept the settings of Kafka 4.4, among them errors.deadletterqueue.group.enable.");
+      "Topics accept the settings of Kafka 4.4, among them errors.deadletterqueue.group.enable."),
+  SCHEMAS(
+      9,
+      "The metadata log and its snapshots use format version 12.",
+      "The schema registry accepts schemas.");
 
   /// The highest level that this release supports.
-  public static final FeatureLevel HIGHEST = SHARE_GROUPS;
+  public static final FeatureLevel HIGHEST = SCHEMAS;
 
   private final int number;
 

@@ -3,6 +3,7 @@ package io.floe.model.metadata;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.schema.SchemaState;
 import io.floe.model.security.SecurityState;
 import java.util.Collection;
 import java.util.Collections;
@@ -38,6 +39,7 @@ public final class MetadataState {
 
   private final SecurityState security;
   private final TieringState tiering;
+  private final SchemaState schemas;
   private final BrokerSettings brokerSettings;
   private final PSortedMap<String, String> topicDefaults;
   private final long nextSegmentId;
@@ -60,6 +62,7 @@ public final class MetadataState {
     groupConfigs = draft.groupConfigs;
     security = draft.security;
     tiering = draft.tiering;
+    schemas = draft.schemas;
     brokerSettings = draft.brokerSettings;
     topicDefaults = draft.topicDefaults;
     nextSegmentId = draft.nextSegmentId;
@@ -135,6 +138,10 @@ public final class MetadataState {
 
   public TieringState tiering() {
     return tiering;
+  }
+
+  public SchemaState schemas() {
+    return schemas;
   }
 
   public BrokerSettings brokerSettings() {
@@ -223,6 +230,7 @@ public final class MetadataState {
     public long nextProducerId;
     public SecurityState security = SecurityState.EMPTY;
     public TieringState tiering = TieringState.NONE;
+    public SchemaState schemas = SchemaState.EMPTY;
     private BrokerSettings brokerSettings = BrokerSettings.EMPTY;
     private PSortedMap<String, String> topicDefaults = TreePMap.empty();
     private PSortedMap<String, TopicRecord> topicsByName = TreePMap.empty();
@@ -247,6 +255,7 @@ public final class MetadataState {
       groupConfigs = state.groupConfigs;
       security = state.security;
       tiering = state.tiering;
+      schemas = state.schemas;
       brokerSettings = state.brokerSettings;
       topicDefaults = state.topicDefaults;
       nextSegmentId = state.nextSegmentId;

@@ -17,6 +17,7 @@ import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.admin.MetadataBackup;
 import io.floe.api.admin.PlannedMove;
 import io.floe.api.admin.Reassignment;
+import io.floe.api.admin.SchemaAdmin;
 import io.floe.api.admin.SecurityAdmin;
 import io.floe.api.admin.StoreUsage;
 import io.floe.api.admin.StoredReplica;
@@ -70,6 +71,11 @@ public final class GuardedAdmin implements Admin {
   @Override
   public SecurityAdmin security() {
     return new GuardedSecurityAdmin(admin.security(), guard);
+  }
+
+  @Override
+  public SchemaAdmin schemas() {
+    return new GuardedSchemaAdmin(admin.schemas(), guard);
   }
 
   @Override

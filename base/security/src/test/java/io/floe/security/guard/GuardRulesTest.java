@@ -26,6 +26,7 @@ import io.floe.api.admin.Admin;
 import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.CompactionAdmin;
 import io.floe.api.admin.ConfigUpdate;
+import io.floe.api.admin.SchemaAdmin;
 import io.floe.api.admin.SecurityAdmin;
 import io.floe.api.admin.TieringAdmin;
 import io.floe.api.admin.TopicChange;
@@ -50,6 +51,13 @@ import io.floe.api.transaction.TransactionalWrite;
 import io.floe.api.transaction.Transactions;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
+import io.floe.model.schema.Fingerprint;
+import io.floe.model.schema.RegistryMode;
+import io.floe.model.schema.RegistrySettings;
+import io.floe.model.schema.SchemaChange;
+import io.floe.model.schema.SchemaFormat;
+import io.floe.model.schema.SchemaText;
+import io.floe.model.schema.StoredSchema;
 import io.floe.model.security.Acl;
 import io.floe.model.security.AclFilter;
 import io.floe.model.security.AclOperation;
@@ -94,6 +102,8 @@ class GuardRulesTest {
   private static final OffsetCommit COMMIT =
       OffsetCommit.plain("billing", Map.of(OFFSET, new CommittedOffset(1, 1, "")));
   private static final List<ConfigUpdate> CONFIGS = List.of(new ConfigUpdate("retention.ms", "1"));
+  private static final StoredSchema SCHEMA =
+      new StoredSchema(SchemaFormat.JSON, SchemaText.of("{}"), List.of(), new Fingerprint(1, 2));
   private static final ByteBuffer BATCH = ByteBuffer.allocate(0);
   private static final List<Acl> EVERYTHING =
       Stream.of(Resource.topic("*"), Resource.group("*"), Resource.transactionalId("*"), CLUSTER)
@@ -106,6 +116,7 @@ class GuardRulesTest {
           SecurityAdmin.class,
           CompactionAdmin.class,
           TieringAdmin.class,
+          SchemaAdmin.class,
           Log.class,
           PartitionLog.class,
           Groups.class,
@@ -129,7 +140,8 @@ class GuardRulesTest {
   /// the positions of a partition that the caller was allowed to obtain.
   private static final Map<String, String> OPEN =
       Map.of(
-          "Admin", "security compaction tiering isLagging",
+          "Admin", "security compaction tiering schemas isLagging",
+          "SchemaAdmin", "latest",
           "TieringAdmin", "isConfigured",
           "Log",
               "nodeId metadata onMetadataChange awaitMetadata isLive leader nativeAddress refusals",
@@ -257,6 +269,30 @@ class GuardRulesTest {
           new Rule("TieringAdmin.retire", a -> a.admin().tiering().retire(a.me, "other", false))
               .superUser()
               .audits("retire-cluster"),
+          changeSchemas(new SchemaChange.Delete("orders-value", 1, false))
+              .needs(DELETE, TOPIC)
+              .or(ALTER, CLUSTER)
+              .audits("delete-schema"),
+          changeSchemas(new SchemaChange.Register("orders-key", SCHEMA, 0, 0))
+              .needs(WRITE, TOPIC)
+              .or(ALTER, CLUSTER)
+              .audits("register-schema"),
+          changeSchemas(new SchemaChange.Register("orders-key", SCHEMA, 5, 1))
+              .needs(ALTER, CLUSTER)
+              .audits("register-schema"),
+          changeSchemas(new SchemaChange.Configure("orders", RegistrySettings.NONE))
+              .needs(ALTER_CONFIGS, TOPIC)
+              .or(ALTER, CLUSTER)
+              .audits("alter-registry"),
+          changeSchemas(
+                  new SchemaChange.Configure(
+                      "orders", RegistrySettings.NONE.withMode(RegistryMode.IMPORT)))
+              .needs(ALTER, CLUSTER)
+              .audits("alter-registry"),
+          changeSchemas(new SchemaChange.Configure("", RegistrySettings.NONE))
+              .needs(ALTER, CLUSTER)
+              .audits("alter-registry"),
+          changeSchemas(new SchemaChange.SkipIds(9)).needs(ALTER, CLUSTER).audits("alter-registry"),
           report("Admin.cluster", a -> a.admin().cluster(a.me)),
           report("Admin.health", a -> a.admin().health(a.me)),
           report("Admin.upgradeStatus", a -> a.admin().upgradeStatus(a.me)),
@@ -479,6 +515,10 @@ class GuardRulesTest {
               .needs(DELETE, GROUP)
               .audits("delete-group"));
 
+  private static Rule changeSchemas(SchemaChange change) {
+    return new Rule("SchemaAdmin.change", a -> a.admin().schemas().change(a.me, change, 0));
+  }
+
   private static Rule report(String method, Function<Api, Object> call) {
     return new Rule(method, call).needs(DESCRIBE, CLUSTER);
   }
@@ -633,6 +673,7 @@ class GuardRulesTest {
                     GuardedSecurityAdmin.class,
                     GuardedCompactionAdmin.class,
                     GuardedTieringAdmin.class,
+                    GuardedSchemaAdmin.class,
                     GuardedLog.class,
                     GuardedPartition.class,
                     GuardedGroups.class,

@@ -7,6 +7,7 @@ import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.CompactionAdmin;
+import io.floe.api.admin.SchemaAdmin;
 import io.floe.api.admin.SecurityAdmin;
 import io.floe.api.admin.TieringAdmin;
 import io.floe.api.admin.TrimResult;
@@ -107,6 +108,8 @@ final class RecordingNode implements LogService, AutoCloseable {
     results.put("Admin.security", recording(SecurityAdmin.class));
     results.put("Admin.compaction", recording(CompactionAdmin.class));
     results.put("CompactionAdmin.start", AdminResult.DONE);
+    results.put("Admin.schemas", recording(SchemaAdmin.class));
+    results.put("SchemaAdmin.change", AdminResult.DONE);
     results.put("Admin.tiering", recording(TieringAdmin.class));
     for (String change : List.of("startVerification", "unpin", "retire")) {
       results.put("TieringAdmin." + change, AdminResult.DONE);

@@ -85,6 +85,15 @@ public final class ClusterId {
     }
   }
 
+  /// The number of recoveries that led to this id. 0 for any text that is no cluster id.
+  static int recoveries(String clusterId) {
+    try {
+      return (int) recoveries(group(clusterId).value());
+    } catch (IllegalArgumentException notAnId) {
+      return 0;
+    }
+  }
+
   private static long recoveries(UUID id) {
     return Math.max(0, id.getLeastSignificantBits() >> RANDOM_BITS);
   }

@@ -40,6 +40,9 @@ import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.schema.SchemaChange;
+import io.floe.model.schema.SchemaLimits;
+import io.floe.model.schema.SchemaState;
 import io.floe.model.security.Acl;
 import io.floe.model.security.SecurityState;
 import io.floe.model.security.UserRecord;
@@ -72,6 +75,7 @@ final class MetadataApply {
       case FeatureLevelRaised raised -> {
         check(!state.featureLevel().isAtLeast(raised.level()), FITS, event);
         draft.featureLevel = raised.level();
+        draft.schemas = schemasAt(raised.level(), state);
       }
       case NodeRegistered registered -> draft.putNode(registered.node());
       case NodeUnregistered unregistered -> {
@@ -124,6 +128,7 @@ final class MetadataApply {
         draft.nextProducerId += allocated.count();
       }
       case SecurityEvent change -> draft.security = secured(state.security(), change);
+      case SchemaEvent(SchemaChange change) -> draft.schemas = state.schemas().apply(change);
       case TieringEvent.StateSet set -> draft.tiering = set.state();
       case TieringEvent.OfChain change -> {
         TopicRecord topic = topic(draft, change.partition().topic(), event);
@@ -137,6 +142,18 @@ final class MetadataApply {
       }
     }
     return draft.done();
+  }
+
+  /// A recovery from metadata below the registry's level could not skip schema ids, although the
+  /// lost nodes may have reached that level. They are skipped when the level is reached again.
+  private static SchemaState schemasAt(FeatureLevel level, MetadataState state) {
+    int recoveries = state.isFounded() ? ClusterId.recoveries(state.clusterId()) : 0;
+    boolean isReached =
+        level.isAtLeast(FeatureLevel.SCHEMAS)
+            && !state.featureLevel().isAtLeast(FeatureLevel.SCHEMAS);
+    return isReached && recoveries > 0
+        ? state.schemas().skipping((long) recoveries * SchemaLimits.RECOVERY_MARGIN)
+        : state.schemas();
   }
 
   private static SecurityState secured(SecurityState state, SecurityEvent event) {

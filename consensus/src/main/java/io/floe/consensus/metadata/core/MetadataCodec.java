@@ -63,7 +63,7 @@ import org.pcollections.TreePMap;
 ///   0         1      2
 ///   +---------+------+----------------------------------------------
 ///   | version | type | fields of the type
-///   | 1 – 11  |      |
+///   | 1 – 12  |      |
 ///   +---------+------+----------------------------------------------
 ///
 ///   type  event                   fields
@@ -105,6 +105,8 @@ import org.pcollections.TreePMap;
 ///   35    BrokerSettingsChanged   see [BrokerSettingsCodec]
 ///   since version 11, which is feature level 7:
 ///   36–40 tiered storage          see [TieringCodec]
+///   since version 12, which is feature level 9:
+///   41    SchemaEvent             see [SchemaCodec]
 ///
 ///   text       u16 length, UTF-8          uuid      i64 high, i64 low
 ///   partition  uuid, i32 index            replica   i32 node, i64 store incarnation
@@ -161,6 +163,9 @@ public final class MetadataCodec {
 
   /// Only for clusters at [FeatureLevel#TIERING] or above.
   static final int VERSION_11 = 11;
+
+  /// Only for clusters at [FeatureLevel#SCHEMAS] or above.
+  static final int VERSION_12 = 12;
 
   /// Smallest size of a stored segment record: what bounds a hostile count of them.
   static final int SEGMENT_BYTES_MIN = 8 + 4 + 8 + 4 + 8 + 2 + 2 + 1;
@@ -239,6 +244,7 @@ public final class MetadataCodec {
         writePartition(out.u8(17), e.partition());
         writeGap(out.i64(e.first().value()), e.gap());
       }
+      case SchemaEvent e -> SchemaCodec.writeChange(out.u8(41), e.change());
       case TieringEvent e -> TieringCodec.writeEvent(out, e);
       case SecurityEvent e -> SecurityCodec.writeEvent(out, e);
       case CompactionEvent e -> CompactionCodec.writeEvent(out, e);
@@ -262,6 +268,7 @@ public final class MetadataCodec {
       case SecurityEvent _ -> VERSION_8;
       case CompactionEvent _ -> VERSION_9;
       case BrokerSettingsChanged _ -> VERSION_10;
+      case SchemaEvent _ -> VERSION_12;
       case TieringEvent _ -> VERSION_11;
       default -> VERSION_1;
     };
@@ -309,9 +316,9 @@ public final class MetadataCodec {
     if (version < VERSION_1) {
       throw new MalformedBytes("metadata of format version " + version);
     }
-    if (version > VERSION_11) {
+    if (version > VERSION_12) {
       throw new MalformedBytes(
-          "metadata of format version " + version + "; this program reads versions 1 to 11",
+          "metadata of format version " + version + "; this program reads versions 1 to 12",
           UnsupportedLevel.ofFormat(version));
     }
   }
@@ -361,6 +368,7 @@ public final class MetadataCodec {
           new MetadataEvent.CleanOffsetAdvanced(readPartition(in), CompactionCodec.readState(in));
       case 35 -> new BrokerSettingsChanged(BrokerSettingsCodec.readSettings(in));
       case 36, 37, 38, 39, 40 -> TieringCodec.readEvent(in, type);
+      case 41 -> new SchemaEvent(SchemaCodec.readChange(in));
       default -> throw new MalformedBytes("unknown type " + type + " of a metadata event");
     };
   }

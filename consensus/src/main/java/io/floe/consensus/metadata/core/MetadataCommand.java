@@ -57,6 +57,7 @@ public sealed interface MetadataCommand
         MetadataCommand.AllocateProducerIds,
         MetadataCommand.SecurityCommand,
         MetadataCommand.CompactionCommand,
+        SchemaCommand,
         TieringCommand {
 
   /// Gives the cluster its identity: the first command of a metadata log, once.

@@ -52,6 +52,7 @@ public sealed interface MetadataEvent
         MetadataEvent.ProducerIdsAllocated,
         MetadataEvent.SecurityEvent,
         MetadataEvent.CompactionEvent,
+        SchemaEvent,
         TieringEvent {
 
   record ClusterFounded(String clusterId) implements MetadataEvent {}

@@ -111,6 +111,7 @@ public final class MetadataMachine {
       case SetDraining set -> setDraining(state, set);
       case AllocateProducerIds allocate -> allocateProducerIds(state, allocate);
       case SecurityCommand security -> SecurityDecision.decide(state, security);
+      case SchemaCommand schemas -> schemas.decide(state);
       case TieringCommand tiering -> TieringDecision.decide(state, tiering);
       case CompactionCommand compaction -> CompactionDecision.decide(state, compaction);
     };

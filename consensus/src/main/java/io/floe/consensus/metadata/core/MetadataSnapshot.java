@@ -23,6 +23,7 @@ import io.floe.model.metadata.StoredProducers;
 import io.floe.model.metadata.TieringState;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.metadata.WriterId;
+import io.floe.model.schema.SchemaState;
 import io.floe.model.security.Acl;
 import io.floe.model.security.QuotaEntity;
 import io.floe.model.security.QuotaKind;
@@ -47,7 +48,7 @@ import org.pcollections.TreePVector;
 ///   0         1
 ///   +---------+-----------------------------------------------------
 ///   | version | pieces of this chunk …
-///   | 1 – 11  |
+///   | 1 – 12  |
 ///   +---------+-----------------------------------------------------
 ///
 ///   kind  piece       fields
@@ -58,7 +59,8 @@ import org.pcollections.TreePVector;
 ///   4     partition   i64 log start offset; the next index of the topic before it
 ///   5     segment     segment record; the next of the partition before it
 ///   6     end         i32 topics, i32 partitions, i32 segments; since version 8 also
-///                     u8 hasHadUsers, i32 users, i32 ACLs, i32 quota entities
+///                     u8 hasHadUsers, i32 users, i32 ACLs, i32 quota entities; since version 12
+///                     also i32 counted bytes of the schema registry
 ///   7     gap         gap of the partition before it; since version 2
 ///   8     producers   producers at the start of the partition before it, i32 length, bytes; since
 ///                     version 3
@@ -73,6 +75,7 @@ import org.pcollections.TreePVector;
 ///                     version 10
 ///   17    tiering     state, see [TieringCodec]; since version 11
 ///   18    remote      of the segment before it, see [TieringCodec]; since version 11
+///   19    schemas     see [SchemaCodec]; since version 12
 /// ```
 ///
 /// Every piece begins with its kind (u8); the other forms are those of [MetadataCodec]. A chunk
@@ -99,6 +102,7 @@ public final class MetadataSnapshot {
   private static final int BROKER_SETTINGS = 16;
   private static final int TIERING = 17;
   private static final int REMOTE = 18;
+  private static final int SCHEMAS = 19;
 
   private final Consumer<byte[]> chunks;
   private final int version;
@@ -117,6 +121,9 @@ public final class MetadataSnapshot {
 
   /// The lowest version that can say all of a state.
   private static int versionOf(MetadataState state) {
+    if (state.schemas().revision() > 0) {
+      return MetadataCodec.VERSION_12;
+    }
     if (state.featureLevel().isAtLeast(FeatureLevel.TIERING)) {
       return MetadataCodec.VERSION_11;
     }
@@ -195,6 +202,9 @@ public final class MetadataSnapshot {
     }
     SecurityState security = state.security();
     write(security);
+    if (version >= MetadataCodec.VERSION_12) {
+      SchemaCodec.writeState(state.schemas(), () -> piece(SCHEMAS));
+    }
     for (TopicRecord topic : state.topics()) {
       write(topic);
     }
@@ -202,6 +212,9 @@ public final class MetadataSnapshot {
     if (version >= MetadataCodec.VERSION_8) {
       out.flag(security.hasHadUsers()).i32(security.users().size());
       out.i32(security.acls().size()).i32(security.quotas().size());
+    }
+    if (version >= MetadataCodec.VERSION_12) {
+      out.i32((int) state.schemas().sizeBytes());
     }
     chunks.accept(out.toBytes());
   }
@@ -271,6 +284,7 @@ public final class MetadataSnapshot {
     private PSortedMap<String, UserRecord> users = TreePMap.empty();
     private PSortedSet<Acl> acls = TreePSet.empty();
     private PSortedMap<QuotaEntity, PSortedMap<QuotaKind, Double>> quotas = TreePMap.empty();
+    private final SchemaState.Draft schemas = new SchemaState.Draft();
     private boolean hasHead;
     private boolean hasEnd;
     private @Nullable OpenTopic topic;
@@ -341,6 +355,7 @@ public final class MetadataSnapshot {
         case ACL -> acls = acls.plus(SecurityCodec.readAcl(in));
         case QUOTAS ->
             quotas = quotas.plus(SecurityCodec.readEntity(in), SecurityCodec.readQuotas(in));
+        case SCHEMAS -> SchemaCodec.readPiece(in, schemas);
         case END -> readEnd(in);
         default -> throw new MalformedBytes("metadata snapshot: unknown piece " + kind);
       }
@@ -390,6 +405,10 @@ public final class MetadataSnapshot {
       if (in.version() >= MetadataCodec.VERSION_8) {
         draft.security = new SecurityState(users, acls, quotas, in.flag());
         checkCounts(in, users.size(), acls.size(), quotas.size());
+      }
+      if (in.version() >= MetadataCodec.VERSION_12) {
+        draft.schemas = schemas.done();
+        checkCounts(in, (int) draft.schemas.sizeBytes());
       }
       in.end();
     }

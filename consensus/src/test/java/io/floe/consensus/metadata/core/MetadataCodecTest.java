@@ -496,14 +496,14 @@ class MetadataCodecTest {
 
   @Test
   void refusesWhatANewerProgramWrote() {
-    assertThatThrownBy(() -> MetadataCodec.decode(new byte[] {12, 1, 0, 0}))
+    assertThatThrownBy(() -> MetadataCodec.decode(new byte[] {13, 1, 0, 0}))
         .isInstanceOf(MalformedBytes.class)
-        .hasMessage("metadata of format version 12; this program reads versions 1 to 11");
+        .hasMessage("metadata of format version 13; this program reads versions 1 to 12");
     assertThatThrownBy(() -> CommandCodec.decode(new byte[] {0, 1, 0, 0}))
         .isInstanceOf(MalformedBytes.class);
-    assertThatThrownBy(() -> new MetadataSnapshot.Assembler().add(new byte[] {12, 1}))
+    assertThatThrownBy(() -> new MetadataSnapshot.Assembler().add(new byte[] {13, 1}))
         .isInstanceOf(MalformedBytes.class)
-        .hasMessageContaining("version 12");
+        .hasMessageContaining("version 13");
     assertThatThrownBy(() -> MetadataCodec.decode(new byte[] {1, 77}))
         .isInstanceOf(MalformedBytes.class)
         .hasMessageContaining("unknown type 77");

@@ -12,6 +12,7 @@ import io.floe.http.login.RequestLogin;
 import io.floe.http.rest.ApiRequest;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Problem;
+import io.floe.http.rest.RegistryApi;
 import io.floe.http.rest.Route;
 import io.floe.http.rest.Throttle;
 import io.floe.model.security.QuotaKind;
@@ -88,6 +89,7 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
     READINESS,
     METRICS,
     API,
+    REGISTRY,
     CONSOLE;
 
     boolean isProbe() {
@@ -99,7 +101,10 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
         case "/livez" -> LIVENESS;
         case "/readyz" -> READINESS;
         case "/metrics" -> METRICS;
-        default -> path.equals("/v1") || path.startsWith("/v1/") ? API : CONSOLE;
+        default ->
+            path.equals("/v1") || path.startsWith("/v1/")
+                ? API
+                : RegistryApi.contains(path) ? REGISTRY : CONSOLE;
       };
     }
   }
@@ -112,6 +117,7 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
     String route =
         switch (area) {
           case API -> endpoints.routeName(method, path);
+          case REGISTRY -> endpoints.routeName(method, RegistryApi.normalized(path));
           case CONSOLE -> method.equals("GET") ? "GET /" : "unknown";
           case LIVENESS, READINESS, METRICS -> method.equals("GET") ? "GET " + path : "unknown";
         };
@@ -123,7 +129,7 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
         return true;
       }
       checkSender(area, method, request);
-      if (area == Area.API || exchange.isGet()) {
+      if (area == Area.API || area == Area.REGISTRY || exchange.isGet()) {
         dispatch(area, path, request, exchange);
       } else {
         exchange.answer(
@@ -172,7 +178,7 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
         RequestLogin login = begin(request);
         admitAfter(login, exchange, scrapes, () -> endpoints.metrics(login.caller(), accept));
       }
-      case API -> {
+      case API, REGISTRY -> {
         RequestLogin login = begin(request);
         if (logins.isRequired()
             && request.getMethod().equals("POST")
@@ -244,7 +250,8 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
 
   private ApiResponse api(Request request, RequestLogin login, boolean isLogin) {
     String method = Exchange.method(request);
-    String target = request.getHttpURI().getPathQuery();
+    String sent = request.getHttpURI().getPathQuery();
+    String target = RegistryApi.contains(sent) ? RegistryApi.normalized(sent) : sent;
     String contentType = Objects.toString(request.getHeaders().get(HttpHeader.CONTENT_TYPE), "");
     String mediaType = contentType.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
     return bodies.withBody(

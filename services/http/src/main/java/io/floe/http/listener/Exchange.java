@@ -3,11 +3,13 @@ package io.floe.http.listener;
 import io.floe.api.Caller;
 import io.floe.api.metrics.RequestMetrics;
 import io.floe.http.rest.ApiResponse;
+import io.floe.http.rest.RegistryApi;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.zip.Deflater;
@@ -101,7 +103,8 @@ final class Exchange {
         answer.status() < 400 ? RequestMetrics.NO_ERROR : Integer.toString(answer.status());
     counts.record(route, error, startNanos);
     try {
-      ByteBuffer body = ByteBuffer.wrap(prepare(answer));
+      ByteBuffer body =
+          ByteBuffer.wrap(prepare(isForRegistry() ? RegistryApi.converted(answer) : answer));
       boolean hasUnreadBody = hasUnreadBody();
       if (hasUnreadBody) {
         response.getHeaders().put(HttpHeader.CONNECTION, "close");
@@ -112,6 +115,10 @@ final class Exchange {
     } catch (RuntimeException e) {
       fail(e);
     }
+  }
+
+  private boolean isForRegistry() {
+    return RegistryApi.contains(Objects.toString(request.getHttpURI().getPath(), ""));
   }
 
   private boolean hasUnreadBody() {

@@ -164,7 +164,9 @@ public final class Api {
   }
 
   private ApiResponse route(ApiRequest request, Origin origin) {
-    if (origin == Origin.KAFKA && !request.target().startsWith("/v1/")) {
+    if (origin == Origin.KAFKA
+        && !request.target().startsWith("/v1/")
+        && !RegistryApi.contains(request.target())) {
       throw unknownRoute(request);
     }
     boolean isForwarded = origin == Origin.PEER;
@@ -206,15 +208,17 @@ public final class Api {
   }
 
   private static Problem unknownRoute(ApiRequest request) {
+    String hint =
+        RegistryApi.contains(request.target())
+            ? " of the schema registry"
+            : "; /v1/openapi.yaml lists them";
     return new Problem(
-        404,
-        "unknown-route",
-        Problem.quote(request.target()) + " is not a route; /v1/openapi.yaml lists them");
+        404, "unknown-route", Problem.quote(request.target()) + " is not a route" + hint);
   }
 
   private static void requireKnown(Set<String> parameters, Route route) {
     for (String name : parameters) {
-      if (!route.query().contains(name)) {
+      if (!route.query().contains(name) && !route.query().contains(Route.ANY_PARAMETER)) {
         String known =
             route.query().isEmpty()
                 ? "it has none"

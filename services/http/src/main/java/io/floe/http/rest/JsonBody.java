@@ -24,6 +24,13 @@ public final class JsonBody {
     return new JsonBody(value, place, false).object(fields);
   }
 
+  /// A body of another system's API, whose unknown fields are ignored.
+  public static JsonBody lenient(byte[] body) {
+    JsonBody json = new JsonBody(Json.parse(body), "", false);
+    json.require(json.value.isObject(), "an object");
+    return json;
+  }
+
   /// A body whose values no error quotes.
   static JsonBody ofSecrets(JsonNode value, String... fields) {
     return new JsonBody(value, "", true).object(fields);
@@ -50,6 +57,17 @@ public final class JsonBody {
   /// Whether it is neither absent nor null.
   public boolean isPresent() {
     return !value.isMissingNode() && !value.isNull();
+  }
+
+  /// Whether it holds anything but null, false, and empty arrays and objects.
+  public boolean hasContent() {
+    return hasContent(value);
+  }
+
+  private static boolean hasContent(JsonNode node) {
+    return node.isBoolean()
+        ? node.booleanValue()
+        : node.isTextual() || node.isNumber() || node.valueStream().anyMatch(JsonBody::hasContent);
   }
 
   /// Whether it is an explicit null.

@@ -28,6 +28,9 @@ public record Route(
   /// A POST to this path logs in, so it is the only request that needs no login.
   public static final String SESSION_PATH = "/v1/session";
 
+  /// Among a route's parameters, it makes the route ignore unknown ones.
+  public static final String ANY_PARAMETER = "*";
+
   public Route {
     if (template.startsWith(PEER_PREFIX) != rule.equals(Rule.BETWEEN_NODES)) {
       throw new IllegalArgumentException(method + " " + template + " has the wrong kind of rule");

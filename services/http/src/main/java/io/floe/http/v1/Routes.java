@@ -1,5 +1,6 @@
 package io.floe.http.v1;
 
+import io.floe.http.registry.SubjectOverview;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Route;
 import io.floe.http.rest.Rule;
@@ -34,6 +35,7 @@ public final class Routes {
     routes.addAll(RecordRoutes.all());
     routes.addAll(Route.allOnKafka(GroupRoutes.all()));
     routes.addAll(Route.allOnKafka(TransactionRoutes.all()));
+    routes.addAll(Route.allOnKafka(SubjectOverview.routes()));
     routes.addAll(SecurityRoutes.all(authorization));
     return routes;
   }

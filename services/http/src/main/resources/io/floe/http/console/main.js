@@ -9,6 +9,8 @@ import { nodesPage } from './pages/nodes/list.js';
 import { nodePage } from './pages/nodes/node.js';
 import { overviewPage } from './pages/overview.js';
 import { partitionPage } from './pages/partition/partition.js';
+import { subjectsPage } from './pages/schemas/list.js';
+import { subjectPage } from './pages/schemas/subject.js';
 import { aclsPage } from './pages/security/acls.js';
 import { quotasPage } from './pages/security/quotas.js';
 import { usersPage } from './pages/security/users.js';
@@ -46,6 +48,8 @@ function route(view) {
   if (section === 'groups' && length === 2) return groupPage(view, name);
   if (section === 'transactions' && length === 1) return transactionsPage(view);
   if (section === 'transactions' && length === 2) return transactionPage(view, name);
+  if (section === 'schemas' && length === 1) return subjectsPage(view);
+  if (section === 'schemas' && length === 2) return subjectPage(view, name);
   if (section === 'topics' && length === 1) return topicsPage(view);
   if (section === 'topics' && TOPIC.test(name)) {
     if (length <= 3 && isTopicTab(tab)) return topicPage(view, name, tab);

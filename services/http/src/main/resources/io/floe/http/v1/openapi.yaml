@@ -13,6 +13,7 @@ tags:
   - name: Records
   - name: Groups
   - name: Transactions
+  - name: Schemas
   - name: Security
   - name: Diagnostics
 # The last entry is a node without security, or a client certificate.
@@ -950,6 +951,7 @@ paths:
         - $ref: "#/components/parameters/recordsWaitMillis"
         - $ref: "#/components/parameters/recordsSearch"
         - $ref: "#/components/parameters/recordsScanBytes"
+        - $ref: "#/components/parameters/recordsDecode"
         - $ref: "#/components/parameters/recordsIsolation"
       responses:
         "200":
@@ -1023,6 +1025,7 @@ paths:
         - $ref: "#/components/parameters/recordsWaitMillis"
         - $ref: "#/components/parameters/recordsSearch"
         - $ref: "#/components/parameters/recordsScanBytes"
+        - $ref: "#/components/parameters/recordsDecode"
         - $ref: "#/components/parameters/recordsIsolation"
       responses:
         "200":
@@ -1313,6 +1316,97 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Transaction"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  # Schemas
+
+  /v1/subjects:
+    get:
+      tags: [Schemas]
+      operationId: listSubjects
+      summary: List the subjects of the schema registry
+      description: Confluent's API, which also changes them, is under `/registry`.
+      parameters:
+        - {name: search, in: query, description: "A part of the name, in any case.", schema: {type: string}}
+        - {name: deleted, in: query, description: Include soft-deleted subjects., schema: {type: boolean, default: false}}
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: A page of subjects, by name.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SubjectPage"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/subjects/{subject}:
+    get:
+      tags: [Schemas]
+      operationId: getSubject
+      summary: Describe a subject and its versions
+      parameters:
+        - {name: subject, in: path, required: true, description: "The subject, percent-encoded.", schema: {type: string}}
+      responses:
+        "200":
+          description: The subject, including its soft-deleted versions.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Subject"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/subjects/{subject}/versions/{version}:
+    get:
+      tags: [Schemas]
+      operationId: getSubjectVersion
+      summary: Get a version with its schema
+      parameters:
+        - {name: subject, in: path, required: true, description: "The subject, percent-encoded.", schema: {type: string}}
+        - {name: version, in: path, required: true, schema: {type: integer, minimum: 1}}
+      responses:
+        "200":
+          description: The version.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SchemaVersion"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/schema-ids:
+    get:
+      tags: [Schemas]
+      operationId: listSchemaIds
+      summary: List every schema id that has been used, for an import
+      parameters:
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: A page of ids, in order.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SchemaIdPage"}
+        default: {$ref: "#/components/responses/Problem"}
+    patch:
+      tags: [Schemas]
+      operationId: skipSchemaIds
+      summary: Make new schemas get ids from a number on
+      description: The next id never falls. Needs feature level 9.
+      parameters:
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [nextId]
+              properties:
+                nextId: {type: integer, minimum: 1, maximum: 2000000001}
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
         default: {$ref: "#/components/responses/Problem"}
 
   # Security
@@ -1827,6 +1921,11 @@ components:
         `read_committed` skips the records of aborted transactions and ends at the last stable
         offset, also for `latest` and `last`. `read_uncommitted` ends at the high watermark.
       schema: {type: string, enum: [read_committed, read_uncommitted], default: read_committed}
+    recordsDecode:
+      name: decode
+      in: query
+      description: Also decode keys and values with their registered schemas, and search that JSON.
+      schema: {type: boolean, default: false}
     recordsScanBytes:
       name: scanBytes
       in: query
@@ -2762,6 +2861,18 @@ components:
         valueTruncated: {type: boolean}
         headers: {type: array, items: {$ref: "#/components/schemas/RecordHeader"}}
         headerCount: {type: integer, description: More than are listed if the record exceeds `maxBytes`.}
+        decodedKey: {$ref: "#/components/schemas/DecodedField"}
+        decodedValue: {$ref: "#/components/schemas/DecodedField"}
+
+    DecodedField:
+      description: A key or value that is not null, if the read has `decode`.
+      type: object
+      required: [schemaId, json, truncated, error]
+      properties:
+        schemaId: {type: integer, nullable: true}
+        json: {type: string, nullable: true, description: "JSON text, or null if it cannot be decoded."}
+        truncated: {type: boolean}
+        error: {type: string, nullable: true, description: Why it cannot be decoded.}
 
     RecordHeader:
       type: object
@@ -3173,6 +3284,101 @@ components:
               after: {type: integer, format: int64, nullable: true, description: Null if it is deleted.}
               lagRecordsBefore: {type: integer, format: int64, nullable: true, description: Null for a deletion.}
               lagRecordsAfter: {type: integer, format: int64, nullable: true, description: Null for a deletion.}
+
+    # Schemas
+
+    SchemaFormat: {type: string, enum: [AVRO, PROTOBUF, JSON]}
+    CompatibilityLevel:
+      type: string
+      enum: [NONE, BACKWARD, BACKWARD_TRANSITIVE, FORWARD, FORWARD_TRANSITIVE, FULL, FULL_TRANSITIVE]
+    SubjectPage:
+      type: object
+      required: [items, next, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/SubjectSummary"}}
+        next: {type: string, nullable: true}
+        total: {type: integer}
+    SubjectSummary:
+      description: A subject with its newest version, which is soft-deleted only if all are.
+      type: object
+      required: [name, format, version, id, versionCount, deleted, compatibility, ownMode]
+      properties:
+        name: {type: string}
+        format: {$ref: "#/components/schemas/SchemaFormat"}
+        version: {type: integer}
+        id: {type: integer}
+        versionCount: {type: integer, description: Without soft-deleted versions.}
+        deleted: {type: boolean}
+        compatibility: {$ref: "#/components/schemas/CompatibilityLevel"}
+        ownMode: {type: string, nullable: true, enum: [READWRITE, READONLY, READONLY_OVERRIDE, IMPORT, null]}
+    Subject:
+      type: object
+      required: [name, compatibility, mode, versions]
+      properties:
+        name: {type: string}
+        compatibility: {$ref: "#/components/schemas/CompatibilityLevel"}
+        mode: {type: string, enum: [READWRITE, READONLY, READONLY_OVERRIDE, IMPORT]}
+        versions:
+          type: array
+          items:
+            type: object
+            required: [version, id, format, deleted]
+            properties:
+              version: {type: integer}
+              id: {type: integer}
+              format: {$ref: "#/components/schemas/SchemaFormat"}
+              deleted: {type: boolean}
+    SchemaVersion:
+      type: object
+      required: [version, id, format, deleted, schema, references, referencedBy]
+      properties:
+        version: {type: integer}
+        id: {type: integer}
+        format: {$ref: "#/components/schemas/SchemaFormat"}
+        deleted: {type: boolean}
+        schema: {type: string}
+        references:
+          type: array
+          items:
+            type: object
+            required: [name, subject, version]
+            properties:
+              name: {type: string}
+              subject: {type: string}
+              version: {type: integer}
+        referencedBy:
+          type: array
+          items:
+            type: object
+            required: [subject, version]
+            properties:
+              subject: {type: string}
+              version: {type: integer}
+    SchemaIdPage:
+      type: object
+      required: [items, next, total]
+      properties:
+        items:
+          type: array
+          items:
+            type: object
+            required: [id, fingerprint, sizeBytes, versions]
+            properties:
+              id: {type: integer}
+              fingerprint: {type: string, description: Equal for equal schemas.}
+              sizeBytes: {type: integer, format: int64, description: What counts against the registry's limit.}
+              versions:
+                description: Empty after a permanent deletion.
+                type: array
+                items:
+                  type: object
+                  required: [subject, version, deleted]
+                  properties:
+                    subject: {type: string}
+                    version: {type: integer}
+                    deleted: {type: boolean}
+        next: {type: string, nullable: true}
+        total: {type: integer}
 
     # Statistics
 

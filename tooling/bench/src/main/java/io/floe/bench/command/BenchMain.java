@@ -18,6 +18,7 @@ import io.floe.bench.node.MetadataBenchmark;
 import io.floe.bench.node.MetricsBenchmark;
 import io.floe.bench.node.PartitionsBenchmark;
 import io.floe.bench.node.QueueBenchmark;
+import io.floe.bench.node.SchemaBenchmark;
 import io.floe.bench.node.SecurityBenchmark;
 import io.floe.bench.node.ServerBenchmark;
 import io.floe.bench.node.SoakBenchmark;
@@ -88,6 +89,7 @@ public final class BenchMain implements Runnable {
             .addSubcommand(new Commits())
             .addSubcommand(new Transactions())
             .addSubcommand(new Queues())
+            .addSubcommand(new Schemas())
             .addSubcommand(new Compaction())
             .addSubcommand(new Failover())
             .addSubcommand(new Streams())
@@ -270,6 +272,16 @@ public final class BenchMain implements Runnable {
     private Queues(QueueBenchmark.Options load) {
       super("queues", context -> QueueBenchmark.run(context, load));
       this.load = load;
+    }
+  }
+
+  @Command(
+      name = "schemas",
+      mixinStandardHelpOptions = true,
+      description = "A registry with 10,000 schemas: lookups, registrations and a node's start.")
+  static final class Schemas extends Subcommand {
+    Schemas() {
+      super("schemas", SchemaBenchmark::run);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.floe.http.v1.records;
 
 import io.floe.api.log.PartitionLog;
+import io.floe.http.registry.ReadableSchemas;
 import io.floe.http.rest.Await;
 import io.floe.http.rest.Call;
 import io.floe.http.rest.PeerOperation;
@@ -9,6 +10,9 @@ import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordCursor;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.schemas.Decoded;
+import io.floe.schemas.RecordDecoder;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -44,6 +48,7 @@ final class LeaderRead {
 
   private final ReadOptions options;
   private final @Nullable TextSearch search;
+  private final @Nullable RecordDecoder decoder;
   private final Selection selection;
   private final long deadlineNanos;
   private long scannedBytes;
@@ -103,7 +108,8 @@ final class LeaderRead {
   /// @param end the offset up to which the partition can be read
   record Range(PartitionLog log, long from, long to, long end) {}
 
-  private LeaderRead(ReadOptions options, Duration time) {
+  private LeaderRead(ReadOptions options, @Nullable RecordDecoder decoder, Duration time) {
+    this.decoder = decoder;
     this.options = options;
     this.search = options.search() == null ? null : new TextSearch(options.search());
     this.selection = new Selection(options);
@@ -127,7 +133,8 @@ final class LeaderRead {
                 }
               }
             });
-    results.addAll(read(ranges, request.options()));
+    RecordDecoder decoder = request.options().decodes() ? ReadableSchemas.decoder(call) : null;
+    results.addAll(read(ranges, request.options(), decoder));
     return new Response(results);
   }
 
@@ -166,8 +173,10 @@ final class LeaderRead {
     return options.isCommitted() ? Await.read(log.exactLastStableOffset()) : log.highWatermark();
   }
 
-  static List<Result> read(List<Range> ranges, ReadOptions options) {
-    LeaderRead read = new LeaderRead(options, options.search() == null ? READ_TIME : SEARCH_TIME);
+  static List<Result> read(
+      List<Range> ranges, ReadOptions options, @Nullable RecordDecoder decoder) {
+    LeaderRead read =
+        new LeaderRead(options, decoder, options.search() == null ? READ_TIME : SEARCH_TIME);
     // With a fixed order, a busy partition could use up the limits of every request.
     List<Range> shuffled = new ArrayList<>(ranges);
     Collections.shuffle(shuffled);
@@ -230,12 +239,14 @@ final class LeaderRead {
           range.from(),
           range.to(),
           (record, compression) -> {
-            if (search != null && !search.matches(record)) {
-              return true;
+            DecodedField.Pair decoded = decode(record);
+            if (search != null && !search.matches(record) && !search.matches(decoded)) {
+              return hasTimeToDecode();
             }
             rank = Math.max(rank, record.timestamp());
             return selection.offer(
-                RecordCopy.of(partition, record, compression, options).withRank(rank));
+                    RecordCopy.of(partition, record, compression, decoded, options).withRank(rank))
+                && hasTimeToDecode();
           });
     } catch (Problem problem) {
       // The records before the fault are returned, and the next request reports it.
@@ -244,6 +255,21 @@ final class LeaderRead {
       }
     }
     return scanner.nextOffset();
+  }
+
+  private DecodedField.Pair decode(RecordCursor record) {
+    if (decoder == null) {
+      return DecodedField.Pair.NONE;
+    }
+    ByteBuffer key = record.key();
+    Decoded decodedKey = key == null ? null : decoder.decode(key);
+    ByteBuffer value = record.value();
+    return new DecodedField.Pair(decodedKey, value == null ? null : decoder.decode(value));
+  }
+
+  /// The scanner checks its deadline between batches, but decoding one batch can take long.
+  private boolean hasTimeToDecode() {
+    return decoder == null || System.nanoTime() - deadlineNanos < 0;
   }
 
   /// A log can only be scanned forward, so this scans growing windows from the end.
@@ -291,12 +317,12 @@ final class LeaderRead {
 
     @Override
     public boolean visit(RecordCursor record, Compression compression) {
-      records.add(RecordCopy.of(partition, record, compression, options));
+      records.add(RecordCopy.of(partition, record, compression, decode(record), options));
       weightBytes += records.getLast().weightBytes();
       while (weightBytes - records.getFirst().weightBytes() > options.maxBytes()) {
         weightBytes -= records.removeFirst().weightBytes();
       }
-      return true;
+      return hasTimeToDecode();
     }
   }
 }

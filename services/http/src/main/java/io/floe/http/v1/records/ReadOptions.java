@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param isBackward whether it returns the records before the end, not those after the start
 /// @param scanBytes a limit for searches only
 /// @param isolation null from a node of a release without transactions
+/// @param decodes whether keys and values are decoded with their schemas, also for the search
 record ReadOptions(
     boolean isBackward,
     int limit,
@@ -21,7 +22,8 @@ record ReadOptions(
     int truncateBytes,
     @Nullable String search,
     long scanBytes,
-    @Nullable Isolation isolation) {
+    @Nullable Isolation isolation,
+    boolean decodes) {
 
   /// Records travel between nodes in base64, so a response stays below half of the transport's
   /// message limit.
@@ -50,7 +52,8 @@ record ReadOptions(
                 "waitMillis",
                 "search",
                 "scanBytes",
-                "isolation"),
+                "isolation",
+                "decode"),
             Stream.of(more))
         .toArray(String[]::new);
   }
@@ -79,7 +82,8 @@ record ReadOptions(
         search == null
             ? Long.MAX_VALUE
             : call.queryNumber("scanBytes", 1, SCAN_BYTES_MAX, SCAN_BYTES_DEFAULT),
-        isolation(call));
+        isolation(call),
+        call.queryFlag("decode"));
   }
 
   /// The parameter `isolation`.
@@ -100,11 +104,13 @@ record ReadOptions(
   }
 
   ReadOptions forward() {
-    return new ReadOptions(false, limit, maxBytes, truncateBytes, search, scanBytes, isolation);
+    return new ReadOptions(
+        false, limit, maxBytes, truncateBytes, search, scanBytes, isolation, decodes);
   }
 
   ReadOptions withScanBytes(long bytes) {
-    return new ReadOptions(isBackward, limit, maxBytes, truncateBytes, search, bytes, isolation);
+    return new ReadOptions(
+        isBackward, limit, maxBytes, truncateBytes, search, bytes, isolation, decodes);
   }
 
   private static void requireAtMostOne(Call call, String... names) {

@@ -2,7 +2,9 @@ package io.floe.http.v1.records;
 
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordCursor;
+import io.floe.schemas.Decoded;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +25,9 @@ record RecordCopy(
     @Nullable Field value,
     List<Header> headers,
     int headerCount,
-    int weightBytes) {
+    int weightBytes,
+    @Nullable DecodedField decodedKey,
+    @Nullable DecodedField decodedValue) {
 
   /// About what an empty header takes in JSON. A record can have millions of them.
   private static final int HEADER_WEIGHT_BYTES = 128;
@@ -31,7 +35,11 @@ record RecordCopy(
   record Header(Field key, @Nullable Field value) {}
 
   static RecordCopy of(
-      int partition, RecordCursor record, Compression compression, ReadOptions options) {
+      int partition,
+      RecordCursor record,
+      Compression compression,
+      DecodedField.Pair decoded,
+      ReadOptions options) {
     Allowance allowance = new Allowance(options);
     Field key = allowance.copyNullable(record.key());
     List<Header> headers = new ArrayList<>();
@@ -40,6 +48,8 @@ record RecordCopy(
             allowance.take(HEADER_WEIGHT_BYTES)
                 && headers.add(new Header(allowance.copy(name), allowance.copyNullable(value))));
     Field value = allowance.copyNullable(record.value());
+    DecodedField decodedKey = allowance.copy(decoded.key());
+    DecodedField decodedValue = allowance.copy(decoded.value());
     return new RecordCopy(
         partition,
         record.offset(),
@@ -51,7 +61,9 @@ record RecordCopy(
         value,
         headers,
         record.headerCount(),
-        options.maxBytes() - allowance.leftBytes);
+        options.maxBytes() - allowance.leftBytes,
+        decodedKey,
+        decodedValue);
   }
 
   RecordCopy withRank(long other) {
@@ -66,7 +78,9 @@ record RecordCopy(
         value,
         headers,
         headerCount,
-        weightBytes);
+        weightBytes,
+        decodedKey,
+        decodedValue);
   }
 
   /// The bytes that one record may still take.
@@ -91,6 +105,22 @@ record RecordCopy(
       Field field = Field.copy(bytes, Math.min(fieldBytesMax, leftBytes));
       leftBytes -= field.bytes().length;
       return field;
+    }
+
+    @Nullable DecodedField copy(@Nullable Decoded decoded) {
+      if (decoded == null) {
+        return null;
+      }
+      String json = decoded.json();
+      if (json == null) {
+        return new DecodedField(decoded.schemaId(), null, false, decoded.problem());
+      }
+      Field kept = copy(StandardCharsets.UTF_8.encode(json));
+      return new DecodedField(
+          decoded.schemaId(),
+          new String(kept.bytes(), StandardCharsets.UTF_8),
+          kept.bytes().length < kept.sizeBytes(),
+          null);
     }
 
     @Nullable Field copyNullable(@Nullable ByteBuffer bytes) {

@@ -22,6 +22,12 @@ final class RecordView {
     put(view, "value", record.value());
     view.put("headers", record.headers().stream().map(RecordView::of).toList());
     view.put("headerCount", record.headerCount());
+    if (record.decodedKey() != null) {
+      view.put("decodedKey", record.decodedKey());
+    }
+    if (record.decodedValue() != null) {
+      view.put("decodedValue", record.decodedValue());
+    }
     return view;
   }
 

@@ -1,6 +1,7 @@
 package io.floe.http.v1.records;
 
 import io.floe.model.batch.RecordCursor;
+import io.floe.schemas.Decoded;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,15 @@ final class TextSearch {
     return isIn(record.key())
         || isIn(record.value())
         || !record.visitHeaders((key, value) -> !isIn(key) && !isIn(value));
+  }
+
+  boolean matches(DecodedField.Pair record) {
+    return isInJson(record.key()) || isInJson(record.value());
+  }
+
+  private boolean isInJson(@Nullable Decoded decoded) {
+    String json = decoded == null ? null : decoded.json();
+    return json != null && isIn(ByteBuffer.wrap(json.getBytes(StandardCharsets.UTF_8)));
   }
 
   boolean isIn(@Nullable ByteBuffer bytes) {

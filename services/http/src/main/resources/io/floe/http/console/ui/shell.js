@@ -20,6 +20,7 @@ export const SECTIONS = /** @type {const} */ ([
   ['', 'Overview', 'overview', null],
   ['nodes', 'Nodes', 'nodes', 'describe'],
   ['topics', 'Topics', 'topics', null],
+  ['schemas', 'Schemas', 'document', null],
   ['groups', 'Groups', 'groups', null],
   ['transactions', 'Transactions', 'transactions', null],
   ['users', 'Users', 'user', 'describe'],

@@ -24,11 +24,18 @@ import org.junit.jupiter.api.Test;
 class LeaderReadTest {
   private static ReadOptions options(boolean isBackward, int limit, int maxBytes) {
     return new ReadOptions(
-        isBackward, limit, maxBytes, maxBytes, null, Long.MAX_VALUE, Isolation.READ_COMMITTED);
+        isBackward,
+        limit,
+        maxBytes,
+        maxBytes,
+        null,
+        Long.MAX_VALUE,
+        Isolation.READ_COMMITTED,
+        false);
   }
 
   private static LeaderRead.Result read(StoredBatches log, Start start, ReadOptions options) {
-    return LeaderRead.read(List.of(log.range(start, options)), options).getFirst();
+    return LeaderRead.read(List.of(log.range(start, options)), options, null).getFirst();
   }
 
   private static List<String> skipped(LeaderRead.Result result) {
@@ -185,7 +192,8 @@ class LeaderReadTest {
               IntStream.range(0, 5)
                   .mapToObj(each -> logs.get(each).range(Start.offset(next[each]), options))
                   .toList(),
-              options);
+              options,
+              null);
       List<RecordCopy> page = results.stream().flatMap(each -> each.records().stream()).toList();
       assertThat(page).as("-Dfloe.seed=" + seed).hasSizeBetween(1, options.limit());
       assertThat(page.stream().mapToInt(each -> each.value().bytes().length).sum())

@@ -81,6 +81,11 @@ final class Rights {
       POST   groups/{group}/offsets/reset?dryRun | READ GROUP | {'to': 'latest'}
       GET    groups/{group}/config | DESCRIBE_CONFIGS GROUP
       PATCH  groups/{group}/config?dryRun | ALTER_CONFIGS GROUP | {'configs': {'floe.share.order': 'key'}}
+      GET    subjects | none
+      GET    subjects/{subject} | DESCRIBE TOPIC
+      GET    subjects/{subject}/versions/{version} | DESCRIBE TOPIC
+      GET    schema-ids | ALTER CLUSTER
+      PATCH  schema-ids?dryRun | ALTER CLUSTER | {'nextId': 1}
       GET    transactions | none
       GET    transactions/{transaction} | DESCRIBE TRANSACTIONAL_ID
       GET    session | none
@@ -121,8 +126,9 @@ final class Rights {
     /// @param name of the topic, group or user
     String target(String name) {
       return template
-          .replaceAll("\\{(topic|group|user|transaction)}", name)
+          .replaceAll("\\{(topic|group|user|transaction|subject)}", name)
           .replace("{node}", "2")
+          .replace("{version}", "1")
           .replace("{logger}", "io.floe")
           .replaceAll("\\{\\w+}", "0");
     }

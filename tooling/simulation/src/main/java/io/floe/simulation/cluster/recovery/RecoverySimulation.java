@@ -345,7 +345,8 @@ public final class RecoverySimulation {
                 : all.offsets(),
             bug == RecoveryBug.SEGMENT_IDS_NOT_SKIPPED ? 0 : all.segmentIds(),
             bug == RecoveryBug.EPOCHS_NOT_SKIPPED ? 0 : all.epochs(),
-            bug == RecoveryBug.PRODUCER_IDS_NOT_SKIPPED ? 0 : all.producerIds());
+            bug == RecoveryBug.PRODUCER_IDS_NOT_SKIPPED ? 0 : all.producerIds(),
+            all.schemaIds());
     try {
       RecoveryPlan plan =
           RecoveryPlanner.plan(

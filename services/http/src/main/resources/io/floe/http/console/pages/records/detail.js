@@ -15,7 +15,7 @@ import { table } from '../../ui/table.js';
 
 /** @import { Child } from '../../lib/dom.js' */
 /** @typedef {Schema<'Record'>} LogRecord */
-/** @typedef {'JSON' | 'Text' | 'Hex'} Format */
+/** @typedef {'Decoded' | 'JSON' | 'Text' | 'Hex'} Format */
 
 /** More of a value than this is only offered as a download. */
 const SHOWN_BYTES_MAX = 256 * 1024;
@@ -70,9 +70,12 @@ export function showRecord(topic, records, first) {
   function part(name, data, encoding, sizeBytes, isTruncated, download) {
     const title = words(name);
     if (!data) return h('section', { class: 'part' }, h('div', { class: 'part-header' }, h('h3', {}, title), muted(data === null ? 'null' : 'empty')));
-    const json = encoding === 'text' ? layOutJson(data) : null;
+    const decoded = (whole ?? records[index])[name === 'key' ? 'decodedKey' : 'decodedValue'];
+    const json = decoded?.json ? layOutJson(decoded.json) : encoding === 'text' ? layOutJson(data) : null;
     /** @type {Format[]} */
-    const offered = encoding === 'base64' ? ['Hex'] : json ? ['JSON', 'Text', 'Hex'] : ['Text', 'Hex'];
+    const offered = decoded?.json ? ['Decoded', 'Hex'] : encoding === 'base64' ? ['Hex'] : json ? ['JSON', 'Text', 'Hex'] : ['Text', 'Hex'];
+    // Text without a schema id is simply text.
+    const decodingError = (encoding === 'base64' || decoded?.schemaId) && decoded?.error;
     const format = offered.find((each) => each === formats[name]) ?? offered[0];
     const raw = () => (encoding === 'base64' ? fromBase64(data) : new TextEncoder().encode(data));
     /** @param {Format} each */
@@ -83,14 +86,18 @@ export function showRecord(topic, records, first) {
     return h('section', { class: 'part' },
       h('div', { class: 'part-header' },
         h('h3', {}, title),
-        muted(bytes(sizeBytes), encoding === 'base64' && ', binary'),
+        muted(bytes(sizeBytes), encoding === 'base64' && ', binary', decoded?.json && `, schema id ${decoded.schemaId}`),
         offered.length > 1 && h('div', { class: 'segmented', role: 'group', 'aria-label': `Format of the ${name}` }, offered.map((each) =>
           h('button', { type: 'button', 'aria-pressed': String(each === format), onclick: () => choose(each) }, each))),
         download),
-      isTruncated && notice('info', `Only the first ${bytes(raw().length)} are shown.`),
+      decodingError && notice('neutral', `Shown raw: ${decodingError}.`),
+      format === 'Decoded'
+        ? decoded?.truncated && notice('info', 'Only the beginning is shown.')
+        : isTruncated && notice('info', `Only the first ${bytes(raw().length)} are shown.`),
       h('pre', { class: format.toLowerCase(), tabindex: 0, role: 'group', 'aria-label': title },
         format === 'Hex' && hexDump(raw()),
         format === 'Text' && data,
+        format === 'Decoded' && (json ? coloured(json) : decoded?.json),
         format === 'JSON' && json && coloured(json)));
   }
 
@@ -117,11 +124,12 @@ export function showRecord(topic, records, first) {
  * @param {AbortSignal} signal
  */
 async function completed(topic, record, signal) {
-  const isCut = [record, ...record.headers].some((each) => each.keyTruncated || each.valueTruncated);
+  const isCut = [record, ...record.headers].some((each) => each.keyTruncated || each.valueTruncated)
+    || record.decodedKey?.truncated || record.decodedValue?.truncated;
   if (!isCut) return record;
   const { items } = await api('get', '/v1/topics/{topic}/partitions/{partition}/records', {
     path: { topic, partition: record.partition },
-    query: { from: String(record.offset), limit: 1, truncateBytes: SHOWN_BYTES_MAX, isolation: ISOLATION },
+    query: { from: String(record.offset), limit: 1, truncateBytes: SHOWN_BYTES_MAX, isolation: ISOLATION, decode: true },
     signal,
   });
   return items.find(({ offset }) => offset === record.offset) ?? record;

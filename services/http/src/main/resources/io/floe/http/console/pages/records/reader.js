@@ -165,7 +165,7 @@ export class Reader {
    */
   async #read({ from, cursor, last, before, timestamp }, limit, waitMillis) {
     const { selection: { topic, partition, search, isolation }, signal } = this;
-    const query = { isolation, last, timestamp, waitMillis, limit: last ? undefined : limit, search: search || undefined, truncateBytes: PREVIEW_BYTES };
+    const query = { isolation, last, timestamp, waitMillis, limit: last ? undefined : limit, search: search || undefined, truncateBytes: PREVIEW_BYTES, decode: true };
     let page;
     let next;
     if (this.isOnePartition) {

@@ -51,8 +51,8 @@ export function results(reader, mode) {
       },
       { label: 'Partition', kind: 'number', isOptional: true, cell: (record) => String(record.partition) },
       { label: 'Time', isOptional: true, cell: (record) => timestamp(record.timestamp) },
-      { label: 'Key', isOptional: true, cell: (record) => preview(record.key, record.keyEncoding, 24) },
-      { label: 'Value', kind: 'fill', cell: (record) => preview(record.value, record.valueEncoding, 240) },
+      { label: 'Key', isOptional: true, cell: (record) => preview(record.key, record.keyEncoding, record.decodedKey, 24) },
+      { label: 'Value', kind: 'fill', cell: (record) => preview(record.value, record.valueEncoding, record.decodedValue, 240) },
       { label: 'Size', kind: 'number', isOptional: true, cell: (record) => (record.value === null ? UNKNOWN : bytes(record.valueSizeBytes)) },
     ], open),
     mode === 'browse' && reader.hasMore && h('div', { class: 'card-footer centered', 'data-key': 'more' },
@@ -102,9 +102,11 @@ function nothing({ selection: { search, start }, hasMore }, mode) {
  * The beginning of a key or value on one line.
  * @param {string | null} data
  * @param {'text' | 'base64' | null} encoding
+ * @param {Schema<'DecodedField'> | undefined} decoded
  * @param {number} length
  */
-function preview(data, encoding, length) {
+function preview(data, encoding, decoded, length) {
+  if (decoded?.json) return h('span', { class: 'mono' }, oneLine(shorten(decoded.json, length)));
   if (data === null) return muted('null');
   if (data === '') return muted('empty');
   if (encoding === 'base64') {

@@ -1,0 +1,56 @@
+package io.floe.http.registry;
+
+import io.floe.api.admin.AdminResult;
+import io.floe.api.security.SchemaRights;
+import io.floe.http.rest.Await;
+import io.floe.http.rest.Call;
+import io.floe.http.rest.Problem;
+import io.floe.model.schema.SchemaChange;
+import io.floe.model.schema.SchemaRefusal;
+import io.floe.model.schema.SchemaState;
+import io.floe.schemas.SchemaCache;
+import io.floe.schemas.registry.Registry;
+import io.floe.schemas.registry.RegistryStore;
+
+/// The registry's state on the node that answers a request.
+record NodeStore(Call call) implements RegistryStore {
+  /// Entries are found by their content, so nodes in one process can share it.
+  static final SchemaCache CACHE = new SchemaCache();
+
+  static Registry registry(Call call) {
+    return new Registry(new NodeStore(call), CACHE);
+  }
+
+  static SchemaRights rights(Call call) {
+    return new SchemaRights(call.access(), call.caller());
+  }
+
+  @Override
+  public SchemaState local() {
+    return call.metadata().schemas();
+  }
+
+  @Override
+  public SchemaState latest() {
+    return Await.read(call.admin().schemas().latest())
+        .orElseThrow(
+            () ->
+                Problem.unavailable(
+                    "the metadata quorum has no leader, so this node may lack the newest schemas"));
+  }
+
+  @Override
+  public boolean propose(SchemaChange change, long checkedRevision) {
+    AdminResult result =
+        Await.change(call.admin().schemas().change(call.caller(), change, checkedRevision));
+    if (!(result instanceof AdminResult.Refused refusal)) {
+      return true;
+    }
+    return switch (refusal.reason()) {
+      case CONFLICT -> false;
+      case INVALID_CONFIG ->
+          throw new SchemaRefusal(SchemaRefusal.Cause.NOT_PERMITTED, refusal.message());
+      default -> throw Problem.refused(refusal);
+    };
+  }
+}

@@ -1,0 +1,126 @@
+package io.floe.http.registry;
+
+import io.floe.model.schema.RegistryMode;
+import io.floe.model.schema.RegistrySettings;
+import io.floe.model.schema.SchemaChange;
+import io.floe.model.schema.SchemaRefusal;
+import io.floe.model.schema.SchemaRefusal.Cause;
+import io.floe.model.schema.SchemaState;
+import io.floe.model.schema.SubjectNames;
+import java.util.Map;
+import java.util.function.BiFunction;
+
+/// The routes `/config` and `/mode`, for one subject or for [SubjectNames#GLOBAL].
+record SettingHandlers(RegistryCall request, String subject) {
+  private boolean inherits() {
+    return subject.equals(SubjectNames.GLOBAL) || request.flag("defaultToGlobal");
+  }
+
+  Object config() {
+    SchemaState state = request.registry().latest();
+    if (!inherits() && !state.settings(subject).hasConfig()) {
+      throw new SchemaRefusal(
+          Cause.NO_SUBJECT_CONFIG, "subject '" + subject + "' has no config of its own");
+    }
+    return config(state);
+  }
+
+  private Map<String, Object> config(SchemaState state) {
+    Boolean normalize =
+        state.normalizes(subject) ? Boolean.TRUE : state.settings(subject).normalize();
+    return ConfigJson.of(
+        "compatibilityLevel",
+        inherits()
+            ? new RegistrySettings(state.compatibility(subject), normalize, null)
+            : state.settings(subject));
+  }
+
+  Object setConfig() {
+    RegistrySettings given = ConfigJson.read(request.body());
+    if (!given.hasConfig()) {
+      throw new SchemaRefusal(
+          Cause.INVALID_COMPATIBILITY, "the config has neither compatibility nor normalize");
+    }
+    var _ =
+        update(
+            (_, old) ->
+                new RegistrySettings(
+                    given.compatibility() != null ? given.compatibility() : old.compatibility(),
+                    given.normalize() != null ? given.normalize() : old.normalize(),
+                    old.mode()));
+    return ConfigJson.of("compatibility", given);
+  }
+
+  Object deleteConfig() {
+    return config(
+        update(
+            (_, old) -> {
+              requireOwn(old.hasConfig(), "config");
+              return RegistrySettings.NONE.withMode(old.mode());
+            }));
+  }
+
+  Object mode() {
+    SchemaState state = request.registry().latest();
+    if (!inherits() && state.settings(subject).mode() == null) {
+      throw new SchemaRefusal(
+          Cause.NO_SUBJECT_MODE, "subject '" + subject + "' has no mode of its own");
+    }
+    return Map.of("mode", state.mode(subject));
+  }
+
+  Object setMode() {
+    RegistryMode mode =
+        ConfigJson.constant(request.body().get("mode"), RegistryMode.class, Cause.INVALID_MODE);
+    boolean isForced = request.flag("force");
+    var _ =
+        update(
+            (state, old) -> {
+              if (mode == RegistryMode.IMPORT
+                  && old.mode() != mode
+                  && !isForced
+                  && hasSchemas(state)) {
+                throw new SchemaRefusal(
+                    Cause.NOT_PERMITTED,
+                    "there are schemas already, so IMPORT mode needs force=true");
+              }
+              return old.withMode(mode);
+            });
+    return Map.of("mode", mode);
+  }
+
+  private boolean hasSchemas(SchemaState state) {
+    return state.subjects().values().stream()
+        .anyMatch(
+            each ->
+                (subject.equals(SubjectNames.GLOBAL) || each.name().equals(subject))
+                    && !each.live().isEmpty());
+  }
+
+  Object deleteMode() {
+    SchemaState before =
+        update(
+            (_, old) -> {
+              requireOwn(old.mode() != null, "mode");
+              return old.withMode(null);
+            });
+    return Map.of("mode", before.mode(subject));
+  }
+
+  private void requireOwn(boolean isSet, String what) {
+    if (!isSet && !subject.equals(SubjectNames.GLOBAL)) {
+      throw new SchemaRefusal(
+          Cause.UNKNOWN_SUBJECT, "subject '" + subject + "' has no " + what + " of its own");
+    }
+  }
+
+  /// Returns the state before the change.
+  private SchemaState update(BiFunction<SchemaState, RegistrySettings, RegistrySettings> change) {
+    return request
+        .registry()
+        .change(
+            subject,
+            state ->
+                new SchemaChange.Configure(subject, change.apply(state, state.settings(subject))));
+  }
+}

@@ -1,0 +1,16 @@
+package io.floe.schemas.format;
+
+import java.io.Serial;
+
+/// Bytes or JSON that do not fit their schema.
+public final class InvalidValue extends RuntimeException {
+  @Serial private static final long serialVersionUID = 1;
+
+  public InvalidValue(String reason) {
+    super(Messages.shorten(reason), null, false, false);
+  }
+
+  public String reason() {
+    return String.valueOf(getMessage());
+  }
+}

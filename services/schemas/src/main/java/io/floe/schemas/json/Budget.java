@@ -1,0 +1,75 @@
+package io.floe.schemas.json;
+
+import io.floe.schemas.format.InvalidValue;
+import io.floe.schemas.format.Messages;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+
+/// Bounds the work of one validation or comparison, which a short schema can make exponential.
+///
+/// Thread-safety: none.
+final class Budget {
+  private static final int DEPTH_MAX = 400;
+  private static final int CHARS_PER_STEP = 50;
+
+  private final Map<String, Pattern> patterns = new HashMap<>();
+  private long stepsLeft;
+  private int chars;
+
+  Budget(long steps) {
+    this.stepsLeft = steps;
+  }
+
+  /// Errors: [InvalidValue] when the budget is used up.
+  void step(int depth) {
+    if (--stepsLeft < 0 || depth > DEPTH_MAX) {
+      throw new InvalidValue("the schema is too complex to evaluate");
+    }
+  }
+
+  /// Whether a regular expression occurs in a text. Backtracking counts against the budget.
+  boolean matches(String regex, String text) {
+    step(0);
+    try {
+      return patterns.computeIfAbsent(regex, Pattern::compile).matcher(new Counted(text)).find();
+    } catch (PatternSyntaxException _) {
+      throw new InvalidValue("pattern " + Messages.brief(regex) + " is not a regular expression");
+    } catch (StackOverflowError _) {
+      throw new InvalidValue("pattern " + Messages.brief(regex) + " is too complex to evaluate");
+    }
+  }
+
+  private final class Counted implements CharSequence {
+    private final String text;
+
+    Counted(String text) {
+      this.text = text;
+    }
+
+    @Override
+    public char charAt(int index) {
+      if (++chars == CHARS_PER_STEP) {
+        chars = 0;
+        step(0);
+      }
+      return text.charAt(index);
+    }
+
+    @Override
+    public int length() {
+      return text.length();
+    }
+
+    @Override
+    public CharSequence subSequence(int from, int to) {
+      return text.subSequence(from, to);
+    }
+
+    @Override
+    public String toString() {
+      return text;
+    }
+  }
+}

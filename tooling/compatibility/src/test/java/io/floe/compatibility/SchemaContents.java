@@ -1,0 +1,121 @@
+package io.floe.compatibility;
+
+import static io.floe.compatibility.Fixture.line;
+import static io.floe.compatibility.Fixture.select;
+import static io.floe.compatibility.Fixture.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The schemas in a fixture. Their lines are `schema PATH RESPONSE`, with what the registry must
+/// answer for a path, and `schema-again SUBJECT BODY ID` for a schema that must keep its id.
+final class SchemaContents {
+  private static final HttpClient HTTP = HttpClient.newHttpClient();
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final String registry;
+
+  private SchemaContents(JsonNode ready) {
+    registry = "http://" + ready.path("http").asText() + "/registry";
+  }
+
+  /// Writes all three formats, a reference, both kinds of deletion, a config and a mode.
+  static List<String> write(JsonNode ready, String run) throws Exception {
+    SchemaContents node = new SchemaContents(ready);
+    List<String> lines = new ArrayList<>();
+    Map<String, Object> reference =
+        Map.of("name", "m.proto", "subject", run + ".money", "version", 1);
+    Map<String, Map<String, Object>> schemas = new LinkedHashMap<>();
+    schemas.put(
+        ".avro",
+        Map.of(
+            "schema", "{\"type\":\"fixed\",\"name\":\"" + run + "\",\"size\":4,\"doc\":\"Köln\"}"));
+    schemas.put(".json", Map.of("schemaType", "JSON", "schema", "{\"title\":\"" + run + "\"}"));
+    schemas.put(
+        ".money",
+        Map.of(
+            "schemaType",
+            "PROTOBUF",
+            "schema",
+            "message Money { optional int64 " + run + " = 1; }"));
+    schemas.put(
+        ".order",
+        Map.of(
+            "schemaType",
+            "PROTOBUF",
+            "schema",
+            "import 'm.proto'; message O { optional Money m = 1; }",
+            "references",
+            List.of(reference)));
+    schemas.put(
+        ".purged", Map.of("schemaType", "JSON", "schema", "{\"description\":\"" + run + "\"}"));
+    for (var schema : schemas.entrySet()) {
+      String body = JSON.writeValueAsString(schema.getValue());
+      String id = node.register(run + schema.getKey(), body);
+      lines.add(line("schema-again", run + schema.getKey(), encoded(body), id));
+    }
+    node.send("DELETE", "/subjects/" + run + ".json", "");
+    node.send("DELETE", "/subjects/" + run + ".purged", "");
+    node.send("DELETE", "/subjects/" + run + ".purged?permanent=true", "");
+    node.send(
+        "PUT",
+        "/config/" + run + ".order",
+        "{\"compatibility\":\"FULL_TRANSITIVE\",\"normalize\":false}");
+    node.send("PUT", "/mode/" + run + ".avro", "{\"mode\":\"READONLY\"}");
+    for (String path :
+        List.of("/schemas?deleted=true&subjectPrefix=%s", "/config/%s.order", "/mode/%s.avro")) {
+      lines.add(
+          line("schema", path.formatted(run), encoded(node.send("GET", path.formatted(run), ""))));
+    }
+    return lines;
+  }
+
+  static void check(JsonNode ready, List<String> contents) throws Exception {
+    SchemaContents node = new SchemaContents(ready);
+    for (List<String> words : select(contents, "schema")) {
+      assertThat(JSON.readTree(node.send("GET", words.get(1), "")))
+          .isEqualTo(JSON.readTree(decoded(words.get(2))));
+    }
+    for (List<String> words : select(contents, "schema-again")) {
+      assertThat(node.register(words.get(1), decoded(words.get(2)))).isEqualTo(words.get(3));
+    }
+  }
+
+  private String register(String subject, String body) throws Exception {
+    return JSON.readTree(send("POST", "/subjects/" + subject + "/versions", body))
+        .path("id")
+        .asText();
+  }
+
+  private String send(String method, String path, String body) throws Exception {
+    HttpResponse<String> response =
+        HTTP.send(
+            HttpRequest.newBuilder(URI.create(registry + path))
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .build(),
+            HttpResponse.BodyHandlers.ofString());
+    if (response.statusCode() != 200) {
+      throw new AssertionError(method + " " + path + ": " + response.body());
+    }
+    return response.body();
+  }
+
+  private static String encoded(String text) {
+    return Base64.getEncoder().encodeToString(utf8(text));
+  }
+
+  private static String decoded(String word) {
+    return new String(Base64.getDecoder().decode(word), StandardCharsets.UTF_8);
+  }
+}
