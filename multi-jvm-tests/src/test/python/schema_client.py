@@ -19,7 +19,8 @@ from confluent_kafka.serialization import MessageField, SerializationContext
 from google.protobuf import descriptor_pb2, descriptor_pool, json_format, message_factory, timestamp_pb2
 
 address, urls, action, *numbers = sys.argv[1:]
-registry = SchemaRegistryClient({"url": urls, "max.retries": 10})
+# Each request waits for its retries at a dead node before it tries the next one.
+registry = SchemaRegistryClient({"url": urls, "retries.wait.ms": 10})
 
 
 def notes(version):

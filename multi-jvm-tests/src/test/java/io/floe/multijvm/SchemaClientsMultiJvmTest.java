@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.floe.actors.node.FreePorts;
 import io.floe.cli.process.Launcher;
 import io.floe.multijvm.Commands.Result;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -43,6 +44,10 @@ final class SchemaClientsMultiJvmTest {
     return "http://" + http.get(node - 1) + "/registry";
   }
 
+  private HttpProbe.Reply get(int node, String path) throws IOException {
+    return HttpProbe.get(http.get(node - 1) + "/registry" + path);
+  }
+
   @Test
   void clientsEvolveSchemasAndReadAllVersionsWhileNodesAreKilled() throws Exception {
     assumeTrue(
@@ -70,8 +75,7 @@ final class SchemaClientsMultiJvmTest {
         Future<Result> writing =
             threads.submit(() -> python("write", first, first + VERSIONS_PER_KILL - 1));
         while (!writing.isDone()
-            && HttpProbe.get(url(leader) + "/subjects/avro-value/versions/" + (first + 1)).status()
-                != 200) {
+            && get(leader, "/subjects/avro-value/versions/" + (first + 1)).status() != 200) {
           Thread.sleep(10);
         }
         cluster.kill(leader);
@@ -90,11 +94,11 @@ final class SchemaClientsMultiJvmTest {
       cluster.kill(3);
       assertEveryClientReads(last + 2);
       for (String topic : TOPICS) {
-        assertThat(HttpProbe.get(url(2) + "/subjects/" + topic + "-value/versions").body())
+        assertThat(get(2, "/subjects/" + topic + "-value/versions").body())
             .isEqualTo(
                 IntStream.rangeClosed(1, last + 1).boxed().toList().toString().replace(" ", ""));
       }
-      assertThat(HttpProbe.get(url(2) + "/subjects/money.proto/versions").body())
+      assertThat(get(2, "/subjects/money.proto/versions").body())
           .as("both clients' descriptors are equal")
           .isEqualTo("[1]");
     }

@@ -140,12 +140,12 @@ final class SchemaMetadataTest {
 
   private static RecoveryPlan recover(MetadataState state) throws RecoveryRefused {
     ReplicaId store = RecoveryPlannerTest.store(1);
-    MetadataCopy log =
-        new MetadataCopy(
-            10,
-            1,
-            Membership.ofVoters(List.of(new MemberId(store.node(), store.incarnation()))),
-            state);
+    List<MemberId> voters =
+        Stream.of(1, 2, 3)
+            .map(RecoveryPlannerTest::store)
+            .map(each -> new MemberId(each.node(), each.incarnation()))
+            .toList();
+    MetadataCopy log = new MetadataCopy(10, 1, Membership.ofVoters(voters), state);
     return RecoveryPlanner.plan(
         new RecoveryInput(
             List.of(

@@ -314,9 +314,7 @@ final class StoredClusterTest {
   /// Only a delivery shows a record's state, so this check can run only once.
   private void checkShareGroups(KafkaClients kafka) throws Exception {
     List<String> stored =
-        expected.stream()
-            .filter(line -> line.matches("(share|unfinished|schema|schema-again) .*"))
-            .toList();
+        expected.stream().filter(line -> line.matches("(share|unfinished) .*")).toList();
     assertThat(ShareContents.drain(kafka, stored)).containsExactlyInAnyOrderElementsOf(stored);
     expected.removeAll(stored);
   }

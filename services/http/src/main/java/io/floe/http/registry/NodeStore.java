@@ -11,11 +11,19 @@ import io.floe.model.schema.SchemaState;
 import io.floe.schemas.SchemaCache;
 import io.floe.schemas.registry.Registry;
 import io.floe.schemas.registry.RegistryStore;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 /// The registry's state on the node that answers a request.
 record NodeStore(Call call) implements RegistryStore {
   /// Entries are found by their content, so nodes in one process can share it.
   static final SchemaCache CACHE = new SchemaCache();
+
+  /// A read outlasts an election, because some serializers fail a record at the first error.
+  private static final Duration ELECTION_WAIT = Duration.ofSeconds(5);
+
+  private static final Duration READ_PAUSE = Duration.ofMillis(50);
 
   static Registry registry(Call call) {
     return new Registry(new NodeStore(call), CACHE);
@@ -32,11 +40,18 @@ record NodeStore(Call call) implements RegistryStore {
 
   @Override
   public SchemaState latest() {
-    return Await.read(call.admin().schemas().latest())
-        .orElseThrow(
-            () ->
-                Problem.unavailable(
-                    "the metadata quorum has no leader, so this node may lack the newest schemas"));
+    long deadlineNanos = System.nanoTime() + ELECTION_WAIT.toNanos();
+    while (true) {
+      Optional<SchemaState> confirmed = Await.read(call.admin().schemas().latest());
+      if (confirmed.isPresent()) {
+        return confirmed.get();
+      }
+      if (System.nanoTime() - deadlineNanos >= 0) {
+        throw Problem.unavailable(
+            "the metadata quorum has no leader, so this node may lack the newest schemas");
+      }
+      LockSupport.parkNanos(READ_PAUSE.toNanos());
+    }
   }
 
   @Override
