@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: none. Errors: [CommandFailure].
 final class RegistryClient {
   private final ApiClient api;
-  private final SchemaResolver resolver = new SchemaResolver(this::definition);
 
   RegistryClient(ApiClient api) {
     this.api = api;
@@ -45,7 +44,8 @@ final class RegistryClient {
 
   /// The schema in a response, with what it references. Errors: also `SchemaRefusal`.
   ParsedSchema parse(JsonNode response) {
-    return resolver.parse(definition(response));
+    // A resolver is not kept, because a version's number can be reused after a permanent deletion.
+    return new SchemaResolver(this::definition).parse(definition(response));
   }
 
   private SchemaDefinition definition(SubjectVersion address) {
