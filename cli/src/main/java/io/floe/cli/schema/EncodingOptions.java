@@ -41,7 +41,7 @@ public final class EncodingOptions {
     return valueSchema != null || keySchema != null;
   }
 
-  /// @param hasKeys whether the input has keys
+  /// Refuses an option that would have no effect.
   public void check(boolean hasKeys) {
     if (keySchema != null && !hasKeys) {
       throw CommandFailure.usage("--key-schema: needs --key-separator or --from-json");

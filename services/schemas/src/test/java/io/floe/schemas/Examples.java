@@ -22,6 +22,8 @@ public final class Examples {
     return text.replace('\'', '"');
   }
 
+  /// Parses a schema, and checks that its stored text is the same schema.
+  ///
   /// @param references pairs of a name and a parsed schema
   public static ParsedSchema parse(SchemaFormat format, String text, Object... references) {
     Map<SchemaReference, ParsedSchema> targets = new LinkedHashMap<>();
@@ -69,7 +71,7 @@ public final class Examples {
     return decoded.json() == null ? decoded.problem() : decoded.json().replace('"', '\'');
   }
 
-  /// @param payload in hexadecimal
+  /// The same for the bytes behind the id, in hexadecimal.
   public static String decode(ParsedSchema schema, String payload) {
     return decode(schema, HexFormat.of().parseHex("0000000007" + payload.replace(" ", "")));
   }

@@ -28,7 +28,11 @@ final class ParsedSchemaTest {
   private static final String JSON = "{'type': 'object',\n 'properties': {'a': {'minimum': 1.50}}}";
 
   private static String text(SchemaFormat format) {
-    return List.of(AVRO, PROTO, JSON).get(format.ordinal());
+    return switch (format) {
+      case AVRO -> AVRO;
+      case PROTOBUF -> PROTO;
+      case JSON -> JSON;
+    };
   }
 
   /// Clusters have stored these. If a library's upgrade changed them, every schema would be new.

@@ -11,7 +11,7 @@ import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.RecordAges;
-import io.floe.model.metadata.RemoteSegment;
+import io.floe.model.metadata.RemoteSegment.Uploaded;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.StoredProducers;
@@ -549,7 +549,7 @@ public sealed interface MetadataCommand
       List<ReplicaId> holders,
       RecordAges ages,
       CleanStep step,
-      RemoteSegment.@Nullable Uploaded object)
+      @Nullable Uploaded object)
       implements CompactionCommand {
     /// Of a topic that is not tiered.
     public CommitRewrite(

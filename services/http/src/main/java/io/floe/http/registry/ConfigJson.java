@@ -48,6 +48,8 @@ public final class ConfigJson {
     }
   }
 
+  /// The settings that are set.
+  ///
   /// @param levelField which requests and responses name differently
   public static Map<String, Object> of(String levelField, RegistrySettings settings) {
     Map<String, Object> json = new LinkedHashMap<>();

@@ -33,7 +33,7 @@ public record ImportPlan(
 
     public static KnownId of(SchemaState state, int id) {
       StoredSchema schema = state.schema(id);
-      long bytes = SchemaLimits.ID_BYTES + (schema == null ? 0 : schema.sizeBytes());
+      long bytes = SchemaLimits.ID_BYTES + (schema == null ? 0L : schema.sizeBytes());
       return new KnownId(
           id,
           Objects.requireNonNull(state.fingerprints().get(id)).hex(),

@@ -29,6 +29,8 @@ public final class Versions {
     return versions;
   }
 
+  /// One version of a subject.
+  ///
   /// @param number may be [#LATEST]
   public static Subject.Version one(
       SchemaState state, String name, int number, boolean includesDeleted) {
