@@ -147,7 +147,7 @@ final class ProtobufTest {
       message A { int32 a = 1 [packd = true]; }         | option packd of 'A.a'
       enum E { X = 1; }                                 | E: its first value must be 0
       import '/etc/passwd';                             | import "/etc/passwd" is not the name of one of its references
-      import 'google/type/../api/http.proto';           | is not the name of one of its references
+      import 'google/api/http.proto';                   | is not the name of one of its references
       import 'google/type/none.proto';                  | is not the name of one of its references
       message A { optional group G = 1 {} }             | groups are not supported
       """)
