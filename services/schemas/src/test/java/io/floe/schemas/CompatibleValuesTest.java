@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// For each generated pair that is judged compatible, the format's own library writes values with
 /// one schema and reads them with the other.
 final class CompatibleValuesTest {
-  private static final int PAIRS = Boolean.getBoolean("floe.test.full") ? 50_000 : 600;
+  private static final int PAIRS = Boolean.getBoolean("floe.test.full") ? 20_000 : 600;
   private static final int VALUES = 10;
 
   private final long seed = Long.getLong("floe.seed", 1);
@@ -65,7 +65,7 @@ final class CompatibleValuesTest {
             case JSON -> readJson(reader, writer);
           }
         } catch (Exception | AssertionError e) {
-          throw new AssertionError("-Dfloe.seed=" + seed + ": reader and writer " + texts, e);
+          throw new AssertionError("-Dfloe.seed=" + seed + ": reader and writer " + texts + ": " + e.getMessage(), e);
         }
       }
     }

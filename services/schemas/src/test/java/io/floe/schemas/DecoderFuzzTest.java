@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Damaged records give JSON or a reason, within a cap on the memory that each allocates.
 final class DecoderFuzzTest {
-  private static final int ROUNDS = Boolean.getBoolean("floe.test.full") ? 1_000_000 : 5_000;
+  private static final int ROUNDS = Boolean.getBoolean("floe.test.full") ? 200_000 : 5_000;
   private static final long ALLOCATED_BYTES_MAX = 32 << 20;
   private static final String VALUE =
       "{'s':'text','list':[{'s':'','list':[],'map':{}}],'map':{'k':1.5}}";

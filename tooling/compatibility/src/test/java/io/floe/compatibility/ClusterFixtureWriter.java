@@ -374,7 +374,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
       settings.add("floe.groups.kafka.share.coordinator.state.topic.num.partitions=2");
     }
     if (FeatureLevels.highest() >= 9) {
-      settings.add("floe.http.listen=\"127.0.0.1:0\"");
+      settings.add("floe.http.listen=127.0.0.1:0");
     }
     if (level >= 6) {
       settings.add("floe.topic-defaults.log.retention.hours=720");

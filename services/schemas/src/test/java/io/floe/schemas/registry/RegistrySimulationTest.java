@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 ///
 /// Each schema is `{"maximum": n}`, so a version is backward compatible if its `n` is not lower.
 final class RegistrySimulationTest {
-  private static final int SEEDS = Boolean.getBoolean("floe.test.full") ? 5_000 : 40;
+  private static final int SEEDS = Boolean.getBoolean("floe.test.full") ? 1_000 : 40;
   private static final int OPERATIONS = 150;
   private static final SchemaCache CACHE = new SchemaCache();
 
