@@ -18,6 +18,7 @@ import io.floe.model.schema.SchemaFormat;
 import io.floe.schemas.format.JsonText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -65,7 +66,8 @@ final class CompatibleValuesTest {
             case JSON -> readJson(reader, writer);
           }
         } catch (Exception | AssertionError e) {
-          throw new AssertionError("-Dfloe.seed=" + seed + ": reader and writer " + texts + ": " + e.getMessage(), e);
+          throw new AssertionError(
+              "-Dfloe.seed=" + seed + ": reader and writer " + texts + ": " + e.getMessage(), e);
         }
       }
     }
@@ -79,8 +81,9 @@ final class CompatibleValuesTest {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
       new GenericDatumWriter<>(written)
           .write(value, EncoderFactory.get().directBinaryEncoder(bytes, null));
-      assertThat(reading.read(null, DecoderFactory.get().binaryDecoder(bytes.toByteArray(), null)))
-          .isNotNull();
+      // Avro 1.12.2 expects room for an array's items at the size of the reader's type.
+      byte[] padded = Arrays.copyOf(bytes.toByteArray(), 8 * bytes.size());
+      assertThat(reading.read(null, DecoderFactory.get().binaryDecoder(padded, null))).isNotNull();
       assertThat(decode(writer, HexFormat.of().formatHex(bytes.toByteArray()))).startsWith("{");
     }
   }
@@ -131,10 +134,19 @@ final class CompatibleValuesTest {
     };
   }
 
+  /// The validator would apply `uniqueItems` to the values of an object too.
+  private static String forValidator(ParsedSchema schema) {
+    return schema
+        .resolved()
+        .replace(
+            quoted("'uniqueItems':true"),
+            quoted("'if':{'type':'array'},'then':{'uniqueItems':true}"));
+  }
+
   private void readJson(ParsedSchema reader, ParsedSchema writer) {
     SchemaRegistry validators = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_7);
-    var reading = validators.getSchema(reader.resolved());
-    var writing = validators.getSchema(writer.resolved());
+    var reading = validators.getSchema(forValidator(reader));
+    var writing = validators.getSchema(forValidator(writer));
     for (JsonNode document : documents) {
       if (writing.validate(document).isEmpty()) {
         assertThat(reading.validate(document)).as("%s", document).isEmpty();

@@ -141,6 +141,13 @@ final class JsonSchemaTest {
   }
 
   @Test
+  void onlyArraysNeedUniqueItems() {
+    ParsedSchema schema = json("{'uniqueItems':true}");
+    assertThat(decode(schema, encode(schema, "{'a':1,'b':1}"))).isEqualTo("{'a':1,'b':1}");
+    assertThatThrownBy(() -> encode(schema, "[1,1]")).hasMessageContaining("unique");
+  }
+
+  @Test
   void decodesAnyJsonExactlyAndNothingElse() {
     ParsedSchema schema = json("{'type':'null'}");
     Function<String, String> decoded =

@@ -1,6 +1,7 @@
 package io.floe.schemas.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.AbsoluteIri;
@@ -135,6 +136,12 @@ final class JsonValidator {
       } else {
         copy.set(name, rewritten(place.within(value)));
       }
+    }
+    if (copy.has("uniqueItems") && JsonType.allowedBy(place).contains(JsonType.OBJECT)) {
+      // The validator would apply it to the values of an object too.
+      ArrayNode either = copy.withArrayProperty("allOf").addObject().putArray("anyOf");
+      either.addObject().set("uniqueItems", copy.remove("uniqueItems"));
+      either.addObject().put("type", "object");
     }
     return copy;
   }
