@@ -167,7 +167,8 @@ final class ArchiveMultiJvmTest {
     assertThat(complete("floe d")).containsExactlyInAnyOrder("debug", "demo", "doctor");
     assertThat(complete("floe topic create --part")).containsExactly("--partitions");
     assertThat(complete("floe start --conf")).containsExactly("--config");
-    assertThat(complete("floe s")).containsExactlyInAnyOrder("security", "segment", "start");
+    assertThat(complete("floe s"))
+        .containsExactlyInAnyOrder("schema", "security", "segment", "start");
     assertThat(complete("floe user create --pass")).containsExactly("--password-stdin");
     assertThat(complete("floe acl allow --operation wr")).containsExactly("write");
   }

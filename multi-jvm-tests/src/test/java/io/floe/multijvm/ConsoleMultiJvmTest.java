@@ -133,7 +133,7 @@ final class ConsoleMultiJvmTest {
 
   @Test
   void showsSchemasAsTextAndDecodesAndSearchesRecords() throws Exception {
-    String subject = "<img src=x>/typed";
+    String subject = "<img src=x>/encoded";
     String schema =
         "{'type':'record','name':'A','doc':'<script>alert(1)</script>','fields':[{'name':'n','type':'long'}%s]}"
             .replace('\'', '"');
@@ -152,18 +152,18 @@ final class ConsoleMultiJvmTest {
               node)
           .ok();
     }
-    CONSOLE.createTopic("typed", 1);
+    CONSOLE.createTopic("encoded", 1);
     Commands.floe(
-            "{\"n\":12345}\n{\"n\":6}", "produce", "typed", "--value-schema", subject, "-b", node)
+            "{\"n\":12345}\n{\"n\":6}", "produce", "encoded", "--value-schema", subject, "-b", node)
         .ok();
-    CONSOLE.produce(List.of(new ProducerRecord<>("typed", new byte[] {0, 0, 0, 9, 9, -1})));
+    CONSOLE.produce(List.of(new ProducerRecord<>("encoded", new byte[] {0, 0, 0, 9, 9, -1})));
 
     CONSOLE.open("schemas");
     browser.awaitColumn("Subjects", "Versions", List.of("2"));
     browser.click(subject);
     browser.awaitText("pre.schema", "<script>alert(1)</script>", "\"note\"");
     browser.click("Since version 1");
-    browser.awaitText("main", "Changes from version 1 to 2", "5 lines added, 0 removed");
+    browser.awaitText("main", "From version 1 to 2: 5 lines added, 0 removed");
     assertThat(
             browser.script(
                 "return [...document.querySelectorAll('ins')].map((e) => e.textContent).join('')"))
@@ -172,10 +172,12 @@ final class ConsoleMultiJvmTest {
     assertThat(browser.script("return document.querySelector('main :is(img, script, b)')"))
         .isNull();
     browser.choose("Compare with", "Nothing");
+    eventually(() -> assertThat(browser.text("main")).doesNotContain("From version"));
+    assertThat(browser.focused()).isEqualTo("Compare with");
     browser.choose("Show", "Version 1");
     eventually(() -> assertThat(browser.text("pre.schema")).doesNotContain("note"));
 
-    CONSOLE.open("topics/typed");
+    CONSOLE.open("topics/encoded");
     browser.click("Open offset 2 of partition 0");
     browser.awaitText("dialog", "Shown raw: there is no schema with id 2313");
     browser.click("Next row");

@@ -45,7 +45,7 @@ final class ErrorProneTest {
   private static final String THIS_RELEASE = Integer.toString(Runtime.version().feature());
 
   /// A commit on main that passed this test. Every file that differs from it is checked.
-  private static final String CHECKED_COMMIT = "978fc298";
+  private static final String CHECKED_COMMIT = "caebd070";
 
   private static CheckedSources checked;
 

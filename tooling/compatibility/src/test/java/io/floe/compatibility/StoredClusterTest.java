@@ -136,8 +136,11 @@ final class StoredClusterTest {
     }
   }
 
+  /// The short test run restores only the newest release.
   static List<Release> tieredReleases() throws IOException {
-    return Release.with(RecordRelease.TIERED_NODE);
+    return Release.with(RecordRelease.TIERED_NODE).stream()
+        .filter(release -> IS_FULL || release.toString().equals(LAST_RELEASE))
+        .toList();
   }
 
   /// Returns a configuration file that names the object store.

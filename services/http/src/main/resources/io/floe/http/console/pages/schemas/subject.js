@@ -45,7 +45,7 @@ export function subjectPage(view, name) {
           { label: 'Compatibility', value: words(subject.compatibility) },
           { label: 'Mode', value: subject.mode },
         ])),
-        card({ title: base ? `Changes from version ${base.version} to ${shown.version}` : `Version ${shown.version}` },
+        card({ title: 'Schema' },
           h('div', { class: 'toolbar', onchange: choose },
             field('Show', select('version', options, String(shown.version))),
             options.length > 1 && field('Compare with', select('base', [['', 'Nothing'], ...options], String(base?.version ?? '')))),
@@ -100,7 +100,8 @@ function difference(base, shown) {
   const isLong = all.length > DIFFERENCE_LINES_MAX;
   return [
     h('div', { class: 'summary', role: 'status' },
-      changed.length === 0 ? 'The schemas are the same.' : `${plural(added, 'line')} added, ${count(changed.length - added)} removed.`,
+      `From version ${base.version} to ${shown.version}: `,
+      changed.length === 0 ? 'no changes.' : `${plural(added, 'line')} added, ${count(changed.length - added)} removed.`,
       isLong && ` Only changed lines are shown, up to ${count(DIFFERENCE_LINES_MAX)}.`),
     source((isLong ? changed.slice(0, DIFFERENCE_LINES_MAX) : all).map(({ kind, text }) => {
       if (kind === 'same') return h('span', {}, `  ${text}\n`);
