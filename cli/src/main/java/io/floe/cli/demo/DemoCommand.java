@@ -61,7 +61,7 @@ public final class DemoCommand implements Callable<Integer> {
 
   private static final String TOPIC = "orders";
   private static final int COPIES = 3;
-  private static final Duration READY_LIMIT = Duration.ofSeconds(90);
+  private static final Duration READY_LIMIT = Duration.ofMinutes(3);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(15);
   private static final long ON_ITS_WAY_NANOS = 20_000_000;
   private static final Duration FAIL_OVER_LIMIT = Duration.ofSeconds(60);

@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
       "  floe consume orders --from 2026-01-31T12:00:00Z --count 10",
       "  floe consume orders --from 1h          # the last hour, then wait for more",
       "  floe consume orders --partition 2 --from 1500",
-      "  floe consume orders --decode           # Avro, Protobuf or JSON Schema as JSON",
+      "  floe consume orders --decode           # records with a schema, as JSON",
       "  floe consume orders --group billing    # shares the partitions with others",
       "  floe consume jobs --share-group workers  # shares the records with others",
       "",

@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  floe schema delete orders-value --version 3",
-      "  floe schema delete orders-value && floe schema delete orders-value --permanent"
+      "  floe schema delete orders-value",
+      "  floe schema delete orders-value --permanent"
     })
 final class SchemaDeleteCommand implements Runnable {
   @Mixin HelpOption help = new HelpOption();
