@@ -46,7 +46,7 @@ class MetadataSeededTest {
     assertThat(eventKinds)
         .hasSize(
             MetadataEvent.class.getPermittedSubclasses().length
-                - 3 // The simulation of tiered storage does the same with its events.
+                - 4 // Tiered storage and schemas have simulations of their own.
                 + MetadataEvent.CompactionEvent.class.getPermittedSubclasses().length
                 + MetadataEvent.SecurityEvent.class.getPermittedSubclasses().length);
     assertThat(refusals)
