@@ -34,12 +34,13 @@
     <module>consensus</module>
     <module>libraries/journal</module>
     <module>spec</module>
-    <module>tooling/simulation</module>
     <module>actors</module>
     <module>services/gateway</module>
     <module>services/s3</module>
     <module>services/schemas</module>
     <module>libraries/admin-client</module>
+    <module>services/mirror</module>
+    <module>tooling/simulation</module>
     <module>services/server</module>
     <module>tooling/test-cluster</module>
     <module>services/http</module>
@@ -237,6 +238,7 @@
       <dependency><groupId>io.floe</groupId><artifactId>floe-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-s3</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-schemas</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.floe</groupId><artifactId>floe-mirror</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-streams</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-embedded</artifactId><version>${project.version}</version></dependency>

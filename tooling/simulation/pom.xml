@@ -17,6 +17,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-consensus</artifactId></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-mirror</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-test-support</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-spec</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -12,6 +12,9 @@
   <logger name="io.floe" level="${floe.tool-log-level:-${floe.log.level:-INFO}}"/>
   <!-- Says again for each try that another node does not listen, which the cluster says once. -->
   <logger name="org.apache.pekko.stream.Materializer" level="ERROR"/>
+  <!-- Warn of each failed try to reach a mirror's source, which the mirror reports once. -->
+  <logger name="org.apache.kafka.clients" level="${floe.tool-log-level:-OFF}"/>
+  <logger name="org.apache.kafka.common.network" level="${floe.tool-log-level:-OFF}"/>
   <!-- Warn of a client's malformed request, which gets an error response. -->
   <logger name="org.eclipse.jetty.http" level="ERROR"/>
   <logger name="org.eclipse.jetty.util.HostPort" level="ERROR"/>

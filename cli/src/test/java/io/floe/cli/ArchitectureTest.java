@@ -47,6 +47,7 @@ final class ArchitectureTest {
           entry("gateway", Set.of("api", "security")),
           entry("streams", Set.of("api")),
           entry("admin-client", Set.of("api")),
+          entry("mirror", Set.of("api", "admin-client")),
           entry("http", Set.of("api", "security", "schemas")),
           entry("server", Set.of("api", "security", "actors")),
           entry("client", Set.of("api", "actors", "server", "streams")),
@@ -121,8 +122,8 @@ final class ArchitectureTest {
   }
 
   @Test
-  void onlyTheGatewayAndTheAdminClientUseKafka() {
-    onlyUsedBy("org.apache.kafka..", "gateway", "admin-client");
+  void onlyTheGatewayTheAdminClientAndTheMirrorUseKafka() {
+    onlyUsedBy("org.apache.kafka..", "gateway", "admin-client", "mirror");
   }
 
   @Test

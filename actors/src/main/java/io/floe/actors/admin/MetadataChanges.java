@@ -14,6 +14,7 @@ import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
+import io.floe.consensus.metadata.core.MirrorCommand;
 import io.floe.consensus.metadata.core.Refusal;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.MinInsyncPolicy;
@@ -30,9 +31,13 @@ import io.floe.model.metadata.TopicConfigNames;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.mirror.MirrorChange;
+import io.floe.model.mirror.MirrorSettings;
+import io.floe.model.mirror.MirrorTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -104,6 +109,10 @@ final class MetadataChanges {
     if (topic.isInternal()) {
       return refused(Reason.INVALID_REQUEST, INTERNAL_TOPIC);
     }
+    MirrorTopic mirrored = node.metadata().get().mirrors().mirrored(id);
+    if (mirrored != null) {
+      return refused(Reason.MIRRORED, mirrored.refusal("get more partitions than its source"));
+    }
     int now = topic.partitions().size();
     return total <= now
         ? refused(
@@ -129,6 +138,16 @@ final class MetadataChanges {
           "the topic is internal: only its replication factor, its throttled replicas and "
               + minInsync
               + " can change");
+    }
+    MirrorTopic mirrored = node.metadata().get().mirrors().mirrored(change.topic());
+    TopicRecord topic = node.metadata().get().topic(change.topic());
+    for (ConfigUpdate update : change.configs()) {
+      if (mirrored != null
+          && topic != null
+          && MirrorSettings.isLocked(update.name())
+          && !Objects.equals(update.value(), topic.configs().get(update.name()))) {
+        return refused(Reason.MIRRORED, mirrored.refusal("change " + update.name()));
+      }
     }
     if (change.configs().stream().anyMatch(update -> lacksStore(update.name(), update.value()))) {
       return refused(Reason.INVALID_CONFIG, NO_STORE);
@@ -202,6 +221,16 @@ final class MetadataChanges {
     return run(new MetadataCommand.SetDraining(target, isDraining), validateOnly);
   }
 
+  CompletionStage<AdminResult> changeMirrors(MirrorChange change, boolean validateOnly) {
+    String tooEarly =
+        node.metadata().get().featureLevel().problem(FeatureLevel.MIRRORS, "a mirror");
+    boolean places =
+        change instanceof MirrorChange.AddTopic || change instanceof MirrorChange.AddPartitions;
+    return tooEarly == null
+        ? run(new MirrorCommand(change, places ? avoided() : List.of()), validateOnly)
+        : refused(Reason.INVALID_REQUEST, tooEarly);
+  }
+
   private boolean lacksStore(String name, @Nullable String value) {
     return !hasObjectStore
         && name.equals(TopicConfigs.REMOTE_STORAGE_ENABLE.name())
@@ -272,7 +301,22 @@ final class MetadataChanges {
           MetadataCommand.AssignReplicas _,
           MetadataCommand.CancelReassignments _ ->
           submitEverywhere(command);
+      case MirrorCommand(MirrorChange change, _) when isAskedByOperator(change) ->
+          submitEverywhere(command);
       default -> quorum.submit(command);
+    };
+  }
+
+  private static boolean isAskedByOperator(MirrorChange change) {
+    return switch (change) {
+      case MirrorChange.Create _,
+          MirrorChange.Alter _,
+          MirrorChange.SetPaused _,
+          MirrorChange.Delete _,
+          MirrorChange.Fence _,
+          MirrorChange.Promote _ ->
+          true;
+      default -> false;
     };
   }
 

@@ -29,6 +29,7 @@ import io.floe.api.admin.VerificationReport;
 import io.floe.api.health.Findings;
 import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.mirror.MirrorMetadata;
 import io.floe.api.peer.PeerRpc;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
@@ -135,6 +136,10 @@ public final class NodeAdmin implements Admin {
   /// that no operation leads to; front ends cannot see it.
   public CompletionStage<CommandResult> submit(MetadataCommand command) {
     return changes.submit(command);
+  }
+
+  public MirrorMetadata mirrorMetadata() {
+    return changes::changeMirrors;
   }
 
   @Override

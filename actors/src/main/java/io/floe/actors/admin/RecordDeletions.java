@@ -96,7 +96,8 @@ final class RecordDeletions {
             results.put(id, new TrimResult.NotWriter());
             return;
           }
-          TrimResult.NotAllowed refusal = TrimResult.NotAllowed.check(caller, topic);
+          TrimResult.NotAllowed refusal =
+              TrimResult.NotAllowed.check(caller, metadata.get(), topic);
           if (refusal != null) {
             results.put(id, refusal);
           } else {

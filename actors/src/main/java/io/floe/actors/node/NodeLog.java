@@ -17,6 +17,7 @@ import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
 import io.floe.api.metrics.Metrics;
+import io.floe.api.mirror.MirrorMetadata;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Security;
 import io.floe.api.tls.TlsFiles;
@@ -58,7 +59,7 @@ final class NodeLog implements LogService, Log {
   private final Scheduler scheduler;
   private final Supplier<@Nullable LivenessView> livenessView;
   private final ProducerIds producerIds;
-  private final Admin admin;
+  private final NodeAdmin admin;
   private final PeerRpc peers;
   private final Metrics metrics;
   private final Findings findings = new Findings();
@@ -193,6 +194,7 @@ final class NodeLog implements LogService, Log {
 
   @Override
   public CompletionStage<Long> nextProducerId(Caller caller) {
+    producerIds.discardBelow(metadata.mirrors().producerIdMin());
     return producerIds.next();
   }
 
@@ -204,6 +206,11 @@ final class NodeLog implements LogService, Log {
   @Override
   public Admin admin() {
     return admin;
+  }
+
+  @Override
+  public MirrorMetadata mirrorMetadata() {
+    return admin.mirrorMetadata();
   }
 
   @Override

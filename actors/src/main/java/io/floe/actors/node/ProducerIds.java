@@ -32,6 +32,14 @@ final class ProducerIds {
     this.propose = propose;
   }
 
+  /// Drops the rest of a block below this id. A mirror's source may have given those ids to
+  /// producers.
+  synchronized void discardBelow(long min) {
+    if (next < min) {
+      next = end;
+    }
+  }
+
   CompletionStage<Long> next() {
     CompletableFuture<Long> id = new CompletableFuture<>();
     boolean ask = false;

@@ -4,6 +4,7 @@ import io.floe.actors.metrics.TopicTraffic;
 import io.floe.api.limits.Limit;
 import io.floe.api.log.AppendResult;
 import io.floe.model.PartitionId;
+import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.transaction.Marker;
 import java.nio.ByteBuffer;
@@ -51,6 +52,21 @@ final class AppendLimiter {
       Runnable onTaken,
       Consumer<AppendResult> onResult) {
     send(router, batch, info, connection, transaction, new Answer(info, true, onTaken, onResult));
+  }
+
+  /// The metrics count its records, which may be fewer than its offsets.
+  void sendMirrored(
+      ActorRef<PartitionCommand> router, ByteBuffer batch, Consumer<AppendResult> onResult) {
+    BatchInfo info = BatchInfo.of(batch, 0);
+    Answer answer = new Answer(info, true, () -> {}, onResult);
+    answer.records = BatchHeader.recordCount(batch, 0);
+    send(
+        router,
+        batch,
+        info,
+        0,
+        new TransactionPart.Mirrored(BatchHeader.baseOffset(batch, 0)),
+        answer);
   }
 
   /// A marker passes the limit: the batches that fill it may be waiting for that marker.
@@ -112,8 +128,11 @@ final class AppendLimiter {
     /// Why the append was passed on without its bytes. Set before it is sent.
     private @Nullable Limit exceeded;
 
+    private int records;
+
     Answer(BatchInfo info, boolean isCounted, Runnable onTaken, Consumer<AppendResult> onResult) {
       this.info = info;
+      records = info.recordCount();
       this.isCounted = isCounted;
       this.onTaken = new AtomicReference<>(onTaken);
       this.onResult = onResult;
@@ -142,8 +161,7 @@ final class AppendLimiter {
       if (unanswered.remove(this)) {
         pendingBytes.addAndGet(-info.sizeBytes());
         if (isCounted) {
-          traffic.appendAnswered(
-              result, info.sizeBytes(), info.recordCount(), System.nanoTime() - startNanos);
+          traffic.appendAnswered(result, info.sizeBytes(), records, System.nanoTime() - startNanos);
           if (result instanceof AppendResult.Refused refused) {
             report(refused);
           }

@@ -3,6 +3,7 @@ package io.floe.actors.partition;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogReadException;
 import io.floe.api.transaction.TransactionalWrite;
+import io.floe.consensus.replication.core.MirrorGate;
 import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterEvent;
@@ -75,7 +76,9 @@ sealed interface PartitionCommand {
     /// offsets, so that timestamps follow the order of offsets whichever connections are writing.
     Append timestamped(LongSupplier clock) {
       int position = batch.position();
-      if (!batch.hasRemaining() || !BatchHeader.isLogAppendTime(batch, position)) {
+      if (!batch.hasRemaining()
+          || transaction instanceof TransactionPart.Mirrored
+          || !BatchHeader.isLogAppendTime(batch, position)) {
         return this;
       }
       long now = clock.getAsLong();
@@ -86,9 +89,16 @@ sealed interface PartitionCommand {
           batch, BatchInfo.of(batch, position), connection, isOverload, now, transaction, onResult);
     }
 
+    long expectedOffset() {
+      return transaction instanceof TransactionPart.Mirrored(long offset)
+          ? offset
+          : MirrorGate.FROM_CLIENT;
+    }
+
     WriterEvent event(long token) {
       return switch (transaction) {
         case null -> new WriterEvent.Append(token, info, connection);
+        case TransactionPart.Mirrored _ -> new WriterEvent.Append(token, info);
         case TransactionPart.Records(TransactionalWrite write) ->
             new WriterEvent.AppendTransactional(
                 token, info, connection, write.transactionalId(), write.addsPartition());

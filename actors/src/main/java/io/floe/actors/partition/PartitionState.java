@@ -32,6 +32,7 @@ final class PartitionState {
   private final OpenSegmentTransactions transactions;
   private final ChainSwaps swaps;
   private final BooleanSupplier isStale;
+  private volatile boolean isMirrored;
   private volatile @Nullable Listener listener;
   private volatile PartitionRecord record;
 
@@ -303,5 +304,14 @@ final class PartitionState {
     // records. No writer has epoch 0, so it can only stand for records that were removed.
     long begin = chain.get(0).baseOffset();
     return epoch > 0 || (epoch == 0 && begin > 0) ? new EpochEnd(epoch, begin) : null;
+  }
+
+  boolean isMirrored() {
+    return isMirrored;
+  }
+
+  /// Set before the first append, and cleared by the promotion.
+  void mirrored(boolean value) {
+    isMirrored = value;
   }
 }

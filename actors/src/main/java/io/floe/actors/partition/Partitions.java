@@ -3,6 +3,7 @@ package io.floe.actors.partition;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.api.log.AppendResult;
 import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.consensus.metadata.core.MirrorEvent;
 import io.floe.consensus.metadata.core.SchemaEvent;
 import io.floe.consensus.metadata.core.TieringEvent;
 import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
@@ -15,6 +16,7 @@ import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.mirror.MirrorTopic;
 import io.floe.storage.JournalFormat;
 import java.util.Map;
 import java.util.TreeMap;
@@ -97,6 +99,8 @@ public final class Partitions {
         case TieringEvent.OfChain tiering -> chainChanged(tiering.partition());
         case TieringEvent.StateSet tiering -> {}
         case SchemaEvent schemas -> {}
+        case MirrorEvent.TopicSet set -> mirrorChanged(set.topic());
+        case MirrorEvent mirrors -> {}
         case MetadataEvent.ClusterFounded founded -> {}
         case MetadataEvent.FeatureLevelRaised raised -> {}
         case MetadataEvent.NodeRegistered registered -> {}
@@ -157,6 +161,7 @@ public final class Partitions {
 
   private void start(PartitionId id, TopicRecord topic, PartitionRecord record) {
     PartitionState state = new PartitionState(id, record, () -> freshness.isStale(id.topic()));
+    state.mirrored(metadata.mirrors().isMirrored(id.topic()));
     ActorRef<PartitionCommand> router =
         spawner.spawn(
             PartitionRouter.create(shared, state, PartitionSettings.of(topic)),
@@ -203,6 +208,24 @@ public final class Partitions {
       }
       if (router != null) {
         router.tell(PartitionCommand.Delete.DELETE);
+      }
+    }
+  }
+
+  /// Opens a promoted topic to clients. Its log may end with an empty batch, which fetches expect
+  /// only in a sealed segment, so the open one is rolled.
+  private void mirrorChanged(MirrorTopic mirrored) {
+    TopicRecord topic = topic(mirrored.id());
+    if (topic == null || mirrored.isMirrored()) {
+      return;
+    }
+    for (PartitionRecord partition : topic.partitions()) {
+      ServedPartition served = directory.served(new PartitionId(topic.id(), partition.index()));
+      if (served != null) {
+        served.state().mirrored(false);
+        if (served.logEndOffset() > partition.last().baseOffset()) {
+          roll(served.id(), partition.last().id(), "promoted", null);
+        }
       }
     }
   }

@@ -3,6 +3,8 @@ package io.floe.actors.partition;
 import io.floe.api.limits.Limit;
 import io.floe.api.log.AppendResult;
 import io.floe.consensus.replication.core.AppendRefusal;
+import io.floe.consensus.replication.core.MirrorGate;
+import io.floe.consensus.replication.core.WriterEffects;
 import io.floe.model.PartitionId;
 
 /// The core's refusals in the words of the log's users.
@@ -55,6 +57,24 @@ final class Refusals {
               AppendResult.Reason.STORE_FAILED,
               partition,
               "the store failed and takes nothing until the node is restarted");
+    };
+  }
+
+  /// The result of an append that a [MirrorGate] did not admit.
+  static AppendResult of(PartitionState served, MirrorGate.Verdict verdict) {
+    return switch (verdict) {
+      case REFUSE_CLIENT ->
+          new AppendResult.Refused(
+              AppendResult.Reason.MIRRORED,
+              "the topic is a copy that a mirror keeps, and cannot take writes until 'floe mirror promote'");
+      case REFUSE_COPY ->
+          refused(
+              AppendResult.Reason.OUT_OF_ORDER_SEQUENCE,
+              served.id(),
+              "it does not end where the mirror's batch begins, or was promoted");
+      case SKIP_MARKER ->
+          new AppendResult.Acked(WriterEffects.FORGOTTEN_OFFSET, served.logStartOffset(), true);
+      case ADMIT -> throw new IllegalArgumentException("the append was admitted");
     };
   }
 

@@ -120,7 +120,7 @@ final class RetentionCheck {
     if (served == null) {
       return null;
     }
-    RetentionPolicy policy = RetentionPolicy.of(topic);
+    RetentionPolicy policy = RetentionPolicy.of(state, topic);
     Open open = new Open(partition.last(), served.highWatermark(), policy, nowMillis);
     RetentionPlan plan =
         ArchiveRetention.plan(

@@ -12,6 +12,7 @@ import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.AppendRefusal;
 import io.floe.consensus.replication.core.FollowerEvent;
 import io.floe.consensus.replication.core.FollowerSettings;
+import io.floe.consensus.replication.core.MirrorGate;
 import io.floe.consensus.replication.core.TransactionEffects;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterEffects;
@@ -442,6 +443,17 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
 
     @Override
     public void appendReserved(PartitionCommand.Append offered) {
+      MirrorGate.Verdict verdict =
+          MirrorGate.judge(
+              served.isMirrored(),
+              core.endOffset(),
+              offered.expectedOffset(),
+              offered.info().kind());
+      if (verdict != MirrorGate.Verdict.ADMIT) {
+        segment.giveBack();
+        offered.onResult().accept(Refusals.of(served, verdict));
+        return;
+      }
       if (needsSyncedSegment(offered)) {
         segment.giveBack();
         rolls.syncedSegmentWanted(System.nanoTime());

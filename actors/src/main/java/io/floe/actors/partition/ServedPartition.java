@@ -212,6 +212,15 @@ final class ServedPartition implements PartitionLog {
         duplicateTimes.around(batch, onResult));
   }
 
+  @Override
+  public void appendMirrored(ByteBuffer batch, Consumer<AppendResult> onResult) {
+    if (state.isDeleted() || router == null) {
+      onResult.accept(notServed());
+    } else {
+      appends.sendMirrored(router, batch, onResult);
+    }
+  }
+
   private AppendResult.Refused notServed() {
     return new AppendResult.Refused(
         AppendResult.Reason.UNKNOWN_PARTITION, "partition " + id() + " is not served here");

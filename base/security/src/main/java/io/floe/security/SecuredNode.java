@@ -11,6 +11,7 @@ import io.floe.api.health.Findings;
 import io.floe.api.log.Log;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.Metrics;
+import io.floe.api.mirror.Mirrors;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Access;
 import io.floe.api.security.Security;
@@ -24,6 +25,7 @@ import io.floe.security.guard.Guard;
 import io.floe.security.guard.GuardedAdmin;
 import io.floe.security.guard.GuardedGroups;
 import io.floe.security.guard.GuardedLog;
+import io.floe.security.guard.GuardedMirrors;
 import io.floe.security.guard.GuardedTransactions;
 import io.floe.security.health.SecurityHealth;
 import io.floe.security.quota.NodeQuotas;
@@ -55,6 +57,7 @@ public final class SecuredNode implements LogService, AutoCloseable {
   private final Admin admin;
   private volatile @Nullable Loggers loggers;
   private volatile @Nullable RouteService routes;
+  private volatile @Nullable Mirrors mirrors;
 
   private SecuredNode(
       LogService node, Config config, Path dataDir, UnaryOperator<String> subjects) {
@@ -126,6 +129,16 @@ public final class SecuredNode implements LogService, AutoCloseable {
   /// Installs what [#loggers] returns.
   public void provideLoggers(@Nullable Loggers ofProcess) {
     loggers = ofProcess;
+  }
+
+  /// Installs what [#mirrors] returns.
+  public void provideMirrors(Mirrors ofNode) {
+    mirrors = guard == null ? ofNode : new GuardedMirrors(ofNode, guard);
+  }
+
+  @Override
+  public @Nullable Mirrors mirrors() {
+    return mirrors;
   }
 
   @Override

@@ -125,6 +125,7 @@ public final class RecoveryPlanner {
     draft.clusterId = ClusterId.successor(surviving.clusterId(), input.nonce());
     draft.tiering = surviving.tiering().inheritedFrom(surviving.clusterId());
     draft.version++;
+    draft.mirrors = surviving.mirrors().recovered(draft.version);
     MetadataState state = draft.done();
     MetadataInvariants.checkState(state);
     quarantined.sort(Comparator.comparing(Quarantined::node).thenComparing(Quarantined::segment));
@@ -269,6 +270,10 @@ public final class RecoveryPlanner {
           ("Schemas that were registered after the surviving entry are lost, and records that name them"
                   + " cannot be decoded. The next schema id jumps from %s to %s, so that theirs are not reused.")
               .formatted(surviving.schemas().nextId(), state.schemas().nextId()));
+    }
+    if (!state.mirrors().mirrors().isEmpty()) {
+      warnings.add(
+          "The mirrors are paused, and their topics have failed, because the offsets jump. Fail each topic over, or delete it to copy it again.");
     }
     if (state.topics().stream().anyMatch(topic -> topic.replicationFactor() > state.takerCount())) {
       warnings.add(

@@ -1,5 +1,6 @@
 package io.floe.consensus.retention;
 
+import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
 
@@ -17,6 +18,13 @@ public record RetentionPolicy(boolean isDeleting, long keptMillis, long keptByte
         topic.allowsDeletion(),
         topic.number(TopicConfigs.RETENTION_MS),
         Math.max(FOR_EVER, topic.number(TopicConfigs.RETENTION_BYTES)));
+  }
+
+  /// The policy in force. A mirrored topic's log start follows its source's instead.
+  public static RetentionPolicy of(MetadataState state, TopicRecord topic) {
+    return state.mirrors().isMirrored(topic.id())
+        ? new RetentionPolicy(false, FOR_EVER, FOR_EVER)
+        : of(topic);
   }
 
   boolean isByTime() {

@@ -1,7 +1,6 @@
 package io.floe.adminclient;
 
 import io.floe.adminclient.RemoteException.Kind;
-import io.floe.model.batch.NativeCodecs;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -43,16 +42,8 @@ public final class ClusterConnection implements AutoCloseable {
 
   /// Like [#connect(String, Profile)], for calls that may take longer than usual.
   public static ClusterConnection connect(String addresses, Profile profile, Duration callTimeout) {
-    BootstrapServers servers = BootstrapServers.parse(addresses, profile);
-    ListenerProbe.require(servers, profile);
-    // Kafka's producer and consumer load the same libraries.
-    var _ = NativeCodecs.prepare();
-    String bootstrap = servers.toString();
-    Map<String, Object> common = new HashMap<>(profile.settings());
-    common.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
-    common.putIfAbsent(AdminClientConfig.CLIENT_ID_CONFIG, CLIENT_ID);
-    common.put(AdminClientConfig.METRIC_REPORTER_CLASSES_CONFIG, "");
-    common.put(AdminClientConfig.ENABLE_METRICS_PUSH_CONFIG, false);
+    Map<String, Object> common = ClientSettings.of(addresses, profile, CLIENT_ID);
+    String bootstrap = String.valueOf(common.get(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG));
     Map<String, Object> settings = new HashMap<>(common);
     settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, (int) callTimeout.toMillis());
     settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) callTimeout.toMillis());

@@ -10,6 +10,7 @@ import io.floe.actors.node.NodeStartException;
 import io.floe.api.admin.Loggers;
 import io.floe.api.spi.GatewayProvider;
 import io.floe.api.spi.ListenException;
+import io.floe.api.spi.MirrorProvider;
 import io.floe.model.InvalidSettingsException;
 import io.floe.security.SecuredNode;
 import io.floe.security.settings.ListenerSecurity;
@@ -29,11 +30,18 @@ public final class Server implements AutoCloseable {
   private final FloeNode node;
   private final SecuredNode api;
   private final Listeners listeners;
+  private final MirrorProvider.@Nullable Running mirrors;
   private final ServerSettings restartSettings;
   private boolean isClosed;
 
-  private Server(FloeNode node, SecuredNode api, Listeners listeners, ServerSettings settings) {
+  private Server(
+      FloeNode node,
+      SecuredNode api,
+      Listeners listeners,
+      MirrorProvider.@Nullable Running mirrors,
+      ServerSettings settings) {
     this.api = api;
+    this.mirrors = mirrors;
     this.node = node;
     this.listeners = listeners;
     this.restartSettings =
@@ -65,6 +73,7 @@ public final class Server implements AutoCloseable {
     Listeners listeners = new Listeners(settings);
     FloeNode node = null;
     SecuredNode api = null;
+    MirrorProvider.Running mirrors = null;
     boolean isStarted = false;
     try {
       NodeSettings bound = listeners.bind();
@@ -72,11 +81,15 @@ public final class Server implements AutoCloseable {
       api = secure(node, settings);
       api.provideLoggers(loggers);
       ServerSecurity.reportPorts(api, settings, listeners);
+      mirrors = startMirrors(node, api, settings);
       serve(listeners, api);
       isStarted = true;
-      return new Server(node, api, listeners, settings);
+      return new Server(node, api, listeners, mirrors, settings);
     } finally {
       if (!isStarted) {
+        if (mirrors != null) {
+          mirrors.close();
+        }
         listeners.close();
         if (node != null) {
           node.close();
@@ -96,6 +109,9 @@ public final class Server implements AutoCloseable {
     ServiceLoader.load(GatewayProvider.class)
         .findFirst()
         .ifPresent(gateway -> mistakes.addAll(gateway.check(config)));
+    ServiceLoader.load(MirrorProvider.class)
+        .findFirst()
+        .ifPresent(mirrors -> mistakes.addAll(mirrors.check(config)));
     mistakes.addAll(InvalidSettingsException.collect(() -> NativeServerSettings.of(config)));
     mistakes.addAll(ServerSecurity.mistakes(settings));
     return mistakes.stream().distinct().toList();
@@ -112,6 +128,17 @@ public final class Server implements AutoCloseable {
     } catch (IllegalStateException e) {
       throw new NodeStartException("the node did not start: " + e.getMessage(), e);
     }
+  }
+
+  private static MirrorProvider.@Nullable Running startMirrors(
+      FloeNode node, SecuredNode api, ServerSettings settings) {
+    MirrorProvider provider = ServiceLoader.load(MirrorProvider.class).findFirst().orElse(null);
+    if (provider == null) {
+      return null;
+    }
+    MirrorProvider.Running running = provider.start(node.log(), settings.config());
+    api.provideMirrors(running.mirrors());
+    return running;
   }
 
   private static void serve(Listeners listeners, LogService api) throws NodeStartException {
@@ -152,6 +179,9 @@ public final class Server implements AutoCloseable {
   public synchronized void close() {
     if (!isClosed) {
       isClosed = true;
+      if (mirrors != null) {
+        mirrors.close();
+      }
       node.closeAfter(listeners::close);
       api.close();
     }

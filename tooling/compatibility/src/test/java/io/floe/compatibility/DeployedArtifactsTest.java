@@ -30,7 +30,7 @@ final class DeployedArtifactsTest {
   private static final List<String> SHIPPED =
       List.of(
           ("actors admin-client api cli client consensus embedded gateway http journal model server"
-                  + " s3 schemas security storage storage-io streams transport")
+                  + " mirror s3 schemas security storage storage-io streams transport")
               .split(" ", -1));
 
   @TempDir private static Path directory;

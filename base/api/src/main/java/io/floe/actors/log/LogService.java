@@ -7,6 +7,8 @@ import io.floe.api.group.Groups;
 import io.floe.api.health.Findings;
 import io.floe.api.log.Log;
 import io.floe.api.metrics.Metrics;
+import io.floe.api.mirror.MirrorMetadata;
+import io.floe.api.mirror.Mirrors;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Security;
 import io.floe.api.tls.TlsFiles;
@@ -59,6 +61,16 @@ public interface LogService {
   /// Installs what [#routes] returns. Only the handle that listeners get keeps them, so routes that
   /// were built on an unguarded handle never reach a listener.
   default void provideRoutes(RouteService routes) {}
+
+  /// Null unless `floe-mirror` is on the class path, and in the node's own handle.
+  default @Nullable Mirrors mirrors() {
+    return null;
+  }
+
+  /// Null except in the node's own handle.
+  default @Nullable MirrorMetadata mirrorMetadata() {
+    return null;
+  }
 
   /// The files with which this process proves to other nodes that it is one. Null if the nodes have
   /// no certificates, and in the handle that listeners get.

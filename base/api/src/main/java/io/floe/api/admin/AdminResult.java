@@ -34,6 +34,8 @@ public sealed interface AdminResult {
     NOT_STORED,
     /// The user, or one of its credentials, does not exist.
     UNKNOWN_USER,
-    USER_EXISTS
+    USER_EXISTS,
+    /// The topic is mirrored, and its source decides this.
+    MIRRORED
   }
 }

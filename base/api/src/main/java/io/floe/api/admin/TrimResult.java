@@ -1,7 +1,9 @@
 package io.floe.api.admin;
 
 import io.floe.api.Caller;
+import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.mirror.MirrorTopic;
 import org.jspecify.annotations.Nullable;
 
 /// The outcome of deleting the records below an offset.
@@ -16,10 +18,15 @@ public sealed interface TrimResult {
   /// This node does not write the partition now: look up the metadata again.
   record NotWriter() implements TrimResult {}
 
-  /// The topic is internal, or its `cleanup.policy` does not allow deletion.
+  /// The topic is internal or mirrored, or its `cleanup.policy` does not allow deletion.
   record NotAllowed(String message) implements TrimResult {
     /// Why this caller may not delete records of the topic, or null if it may.
-    public static @Nullable NotAllowed check(Caller caller, TopicRecord topic) {
+    public static @Nullable NotAllowed check(
+        Caller caller, MetadataState state, TopicRecord topic) {
+      MirrorTopic mirrored = state.mirrors().mirrored(topic.id());
+      if (mirrored != null) {
+        return new NotAllowed(mirrored.refusal("have records deleted"));
+      }
       if (topic.isInternal()) {
         // The cleanup policy does not bind the node, which knows what its own topics still need.
         return caller.equals(Caller.NODE)

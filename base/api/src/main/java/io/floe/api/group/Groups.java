@@ -82,6 +82,18 @@ public interface Groups {
     return NoGroups.refused();
   }
 
+  /// Commits offsets that a mirror has read from its source. Only the node itself calls this.
+  ///
+  /// A partition with an offset that was committed here is left alone, and is in the result with
+  /// [GroupError#INVALID_REQUEST]. Fails with [GroupError#UNKNOWN_MEMBER] while the group has
+  /// members, and with a retriable error unless the coordinator knows the mirror at this version.
+  ///
+  /// @param offsets without a member, and only of the mirror's unpromoted topics
+  default CompletionStage<CommitResult> commitMirrored(
+      String mirror, long version, OffsetCommit offsets) {
+    return NoGroups.refused();
+  }
+
   /// The cluster's share groups.
   default ShareGroups shareGroups() {
     return ShareGroups.NONE;

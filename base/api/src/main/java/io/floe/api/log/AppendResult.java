@@ -62,6 +62,8 @@ public sealed interface AppendResult {
     NOT_AUTHORIZED,
     /// The coordinator did not confirm the batch's transaction, or a marker does not fit the open
     /// one.
-    NOT_VERIFIED
+    NOT_VERIFIED,
+    /// The topic is a copy of another cluster's, and has not been promoted.
+    MIRRORED
   }
 }

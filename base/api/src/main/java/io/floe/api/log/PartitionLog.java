@@ -109,6 +109,16 @@ public interface PartitionLog {
   /// any other result the sender tries again.
   void appendMarker(Marker marker, Consumer<AppendResult> onResult);
 
+  /// Appends a mirror's batch at the base offset in its header; only for `Caller.NODE`. It is
+  /// refused unless the log ends there and the topic is mirrored. The batch keeps its timestamps,
+  /// and may have fewer records than offsets.
+  ///
+  /// @param batch at position 0; belongs to the log until `onResult` is called
+  default void appendMirrored(ByteBuffer batch, Consumer<AppendResult> onResult) {
+    onResult.accept(
+        new AppendResult.Refused(AppendResult.Reason.NOT_AUTHORIZED, "only a mirror sets offsets"));
+  }
+
   /// Asks the coordinator now about the producer's open transaction, and ends it if the coordinator
   /// has decided it or does not know it. Completes with whether one is still open. Fails with
   /// [LogReadException] if the writer or the coordinator does not answer.

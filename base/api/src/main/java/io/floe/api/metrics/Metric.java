@@ -114,6 +114,17 @@ public enum Metric {
       "group",
       "topic"),
 
+  // Mirrors
+  MIRROR_LAG_RECORDS(
+      Type.GAUGE, "Offsets of the source that the partitions led here lack.", "mirror"),
+  MIRROR_LAG_SECONDS(
+      Type.GAUGE, "Longest time since a partition led here had all that its source had.", "mirror"),
+  MIRROR_RECORDS_TOTAL(Type.COUNTER, "Records that this node has copied.", "mirror"),
+  MIRROR_BYTES_TOTAL(Type.COUNTER, "Bytes of the batches that this node has fetched.", "mirror"),
+  MIRROR_BUFFER_BYTES(
+      Type.GAUGE, "Memory for fetches in flight and batches that are not appended yet."),
+  MIRROR_TOPICS(Type.GAUGE, "Topics of a mirror in each state.", "mirror", "state"),
+
   // Store
   STORE_SYNC_DURATION_SECONDS(Type.HISTOGRAM, "Duration of the sync of a group commit."),
   STORE_WRITTEN_BYTES_TOTAL(Type.COUNTER, "Bytes that the store wrote to disk."),

@@ -44,7 +44,9 @@ public enum PeerService {
   /// A share partition's leader appends dead letters on the leader of their partition.
   DEAD_LETTERS(24, false),
   /// A group coordinator asks leaders about the unfinished records of a share group.
-  SHARE_STATUS(25, false);
+  SHARE_STATUS(25, false),
+  /// A node asks for the progress of mirrored partitions, or reads one to verify it.
+  MIRRORS(26, false);
 
   private final int code;
   private final boolean isUrgent;

@@ -6,7 +6,7 @@ public final class InvalidBatchException extends RuntimeException {
 
   private final String field;
 
-  InvalidBatchException(String field, long value, String rule) {
+  public InvalidBatchException(String field, long value, String rule) {
     super(field + " is " + value + ", " + rule);
     this.field = field;
   }

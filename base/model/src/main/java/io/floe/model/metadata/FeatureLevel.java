@@ -59,10 +59,14 @@ public enum FeatureLevel {
   SCHEMAS(
       9,
       "The metadata log and its snapshots use format version 12.",
-      "The schema registry accepts schemas.");
+      "The schema registry accepts schemas."),
+  MIRRORS(
+      10,
+      "The metadata log and its snapshots use format version 13.",
+      "Mirrors can copy the topics of another cluster.");
 
   /// The highest level that this release supports.
-  public static final FeatureLevel HIGHEST = SCHEMAS;
+  public static final FeatureLevel HIGHEST = MIRRORS;
 
   private final int number;
 

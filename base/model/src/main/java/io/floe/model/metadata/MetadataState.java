@@ -3,6 +3,7 @@ package io.floe.model.metadata;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.mirror.MirrorState;
 import io.floe.model.schema.SchemaState;
 import io.floe.model.security.SecurityState;
 import java.util.Collection;
@@ -40,6 +41,7 @@ public final class MetadataState {
   private final SecurityState security;
   private final TieringState tiering;
   private final SchemaState schemas;
+  private final MirrorState mirrors;
   private final BrokerSettings brokerSettings;
   private final PSortedMap<String, String> topicDefaults;
   private final long nextSegmentId;
@@ -63,6 +65,7 @@ public final class MetadataState {
     security = draft.security;
     tiering = draft.tiering;
     schemas = draft.schemas;
+    mirrors = draft.mirrors;
     brokerSettings = draft.brokerSettings;
     topicDefaults = draft.topicDefaults;
     nextSegmentId = draft.nextSegmentId;
@@ -142,6 +145,10 @@ public final class MetadataState {
 
   public SchemaState schemas() {
     return schemas;
+  }
+
+  public MirrorState mirrors() {
+    return mirrors;
   }
 
   public BrokerSettings brokerSettings() {
@@ -231,6 +238,7 @@ public final class MetadataState {
     public SecurityState security = SecurityState.EMPTY;
     public TieringState tiering = TieringState.NONE;
     public SchemaState schemas = SchemaState.EMPTY;
+    public MirrorState mirrors = MirrorState.NONE;
     private BrokerSettings brokerSettings = BrokerSettings.EMPTY;
     private PSortedMap<String, String> topicDefaults = TreePMap.empty();
     private PSortedMap<String, TopicRecord> topicsByName = TreePMap.empty();
@@ -256,6 +264,7 @@ public final class MetadataState {
       security = state.security;
       tiering = state.tiering;
       schemas = state.schemas;
+      mirrors = state.mirrors;
       brokerSettings = state.brokerSettings;
       topicDefaults = state.topicDefaults;
       nextSegmentId = state.nextSegmentId;

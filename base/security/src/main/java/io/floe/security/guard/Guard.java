@@ -4,6 +4,7 @@ import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.group.GroupAdminException;
 import io.floe.api.log.MetadataView;
+import io.floe.api.mirror.MirrorException;
 import io.floe.api.security.Access;
 import io.floe.api.security.AccessDeniedException;
 import io.floe.model.TopicId;
@@ -151,6 +152,8 @@ public final class Guard {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof GroupAdminException refused
         && refused.reason() != GroupAdminException.Reason.OUTCOME_UNKNOWN) {
+      record(change, Outcome.FAILED, refused.reason().name());
+    } else if (cause instanceof MirrorException refused) {
       record(change, Outcome.FAILED, refused.reason().name());
     } else {
       record(change, Outcome.UNKNOWN, change.detail());

@@ -66,7 +66,7 @@ import java.util.List;
 ///   0         1      2
 ///   +---------+------+----------------------------------------------
 ///   | version | type | fields of the type
-///   | 1 – 12  |      |
+///   | 1 – 13  |      |
 ///   +---------+------+----------------------------------------------
 ///
 ///   type  command              fields
@@ -117,6 +117,8 @@ import java.util.List;
 ///   36–43 tiered storage       see [TieringCodec]
 ///   since version 12, which is feature level 9:
 ///   44    SchemaCommand        see [SchemaCodec]
+///   since version 13, which is feature level 10:
+///   45    MirrorCommand        see [MirrorCodec]
 ///
 ///   placing: u8 rule (2 spread), nodes to avoid; since version 7 also the assigned node lists.
 ///   Types 3 and 5 mean the first rule, by which those entries were judged; type 2 replaces any
@@ -230,6 +232,7 @@ public final class CommandCodec {
       }
       case SchemaCommand c ->
           SchemaCodec.writeChange(out.u8(44).i64(c.checkedRevision()), c.change());
+      case MirrorCommand c -> MirrorCodec.writeCommand(out.u8(45), c);
       case TieringCommand c -> TieringCodec.writeCommand(out, c);
       case SecurityCommand c -> SecurityCodec.writeCommand(out, c);
       case CompactionCommand c -> CompactionCodec.writeCommand(out, c);
@@ -240,6 +243,7 @@ public final class CommandCodec {
   /// The lowest feature level at which every node can read the command.
   public static FeatureLevel levelOf(MetadataCommand command) {
     return switch (versionOf(command)) {
+      case MetadataCodec.VERSION_13 -> FeatureLevel.MIRRORS;
       case MetadataCodec.VERSION_12 -> FeatureLevel.SCHEMAS;
       case MetadataCodec.VERSION_11 -> FeatureLevel.TIERING;
       case MetadataCodec.VERSION_10 -> FeatureLevel.CLUSTER_SETTINGS;
@@ -276,6 +280,7 @@ public final class CommandCodec {
               SecurityCodec.versionOf(alter.set().keySet()),
               SecurityCodec.versionOf(alter.removed()));
       case SecurityCommand _ -> MetadataCodec.VERSION_8;
+      case MirrorCommand _ -> MetadataCodec.VERSION_13;
       case SchemaCommand _ -> MetadataCodec.VERSION_12;
       case TieringCommand _ -> MetadataCodec.VERSION_11;
       case MetadataCommand.CommitRewrite commit when commit.object() != null ->
@@ -405,6 +410,7 @@ public final class CommandCodec {
       case 35 -> BrokerSettingsCodec.readDeclare(in);
       case 36, 37, 38, 39, 40, 41, 42, 43 -> TieringCodec.readCommand(in, type);
       case 44 -> SchemaCodec.readCommand(in);
+      case 45 -> MirrorCodec.readCommand(in);
       default -> throw new MalformedBytes("unknown type " + type + " of a metadata command");
     };
   }

@@ -129,6 +129,11 @@ final class MetadataApply {
       }
       case SecurityEvent change -> draft.security = secured(state.security(), change);
       case SchemaEvent(SchemaChange change) -> draft.schemas = state.schemas().apply(change);
+      case MirrorEvent.ProducerIdsSkipped(long min) -> {
+        check(min >= draft.nextProducerId, FITS, event);
+        draft.nextProducerId = min;
+      }
+      case MirrorEvent _ -> {}
       case TieringEvent.StateSet set -> draft.tiering = set.state();
       case TieringEvent.OfChain change -> {
         TopicRecord topic = topic(draft, change.partition().topic(), event);
@@ -141,6 +146,7 @@ final class MetadataApply {
         putPartition(draft, topic, CompactionApply.apply(draft, partition, change));
       }
     }
+    draft.mirrors = MirrorApply.apply(state.mirrors(), event);
     return draft.done();
   }
 
@@ -252,10 +258,12 @@ final class MetadataApply {
     PVector<PartitionRecord> partitions = present;
     for (SegmentRecord segment : firstSegments) {
       allocateSegment(draft, segment, null);
-      check(segment.baseOffset() == 0, CHAIN, segment);
+      // Only a mirror's partitions begin above 0.
+      check(segment.baseOffset() == 0 || !draft.mirrors.mirrors().isEmpty(), CHAIN, segment);
       partitions =
           partitions.plus(
-              new PartitionRecord(partitions.size(), 0, TreePVector.singleton(segment)));
+              new PartitionRecord(
+                  partitions.size(), segment.baseOffset(), TreePVector.singleton(segment)));
     }
     return partitions;
   }

@@ -63,7 +63,7 @@ import org.pcollections.TreePMap;
 ///   0         1      2
 ///   +---------+------+----------------------------------------------
 ///   | version | type | fields of the type
-///   | 1 – 12  |      |
+///   | 1 – 13  |      |
 ///   +---------+------+----------------------------------------------
 ///
 ///   type  event                   fields
@@ -107,6 +107,8 @@ import org.pcollections.TreePMap;
 ///   36–40 tiered storage          see [TieringCodec]
 ///   since version 12, which is feature level 9:
 ///   41    SchemaEvent             see [SchemaCodec]
+///   since version 13, which is feature level 10:
+///   42    MirrorEvent             see [MirrorCodec]
 ///
 ///   text       u16 length, UTF-8          uuid      i64 high, i64 low
 ///   partition  uuid, i32 index            replica   i32 node, i64 store incarnation
@@ -166,6 +168,9 @@ public final class MetadataCodec {
 
   /// Only for clusters at [FeatureLevel#SCHEMAS] or above.
   static final int VERSION_12 = 12;
+
+  /// Only for clusters at [FeatureLevel#MIRRORS] or above.
+  static final int VERSION_13 = 13;
 
   /// Smallest size of a stored segment record: what bounds a hostile count of them.
   static final int SEGMENT_BYTES_MIN = 8 + 4 + 8 + 4 + 8 + 2 + 2 + 1;
@@ -244,6 +249,7 @@ public final class MetadataCodec {
         writePartition(out.u8(17), e.partition());
         writeGap(out.i64(e.first().value()), e.gap());
       }
+      case MirrorEvent e -> MirrorCodec.writeEvent(out.u8(42), e);
       case SchemaEvent e -> SchemaCodec.writeChange(out.u8(41), e.change());
       case TieringEvent e -> TieringCodec.writeEvent(out, e);
       case SecurityEvent e -> SecurityCodec.writeEvent(out, e);
@@ -268,6 +274,7 @@ public final class MetadataCodec {
       case SecurityEvent _ -> VERSION_8;
       case CompactionEvent _ -> VERSION_9;
       case BrokerSettingsChanged _ -> VERSION_10;
+      case MirrorEvent _ -> VERSION_13;
       case SchemaEvent _ -> VERSION_12;
       case TieringEvent _ -> VERSION_11;
       default -> VERSION_1;
@@ -316,9 +323,9 @@ public final class MetadataCodec {
     if (version < VERSION_1) {
       throw new MalformedBytes("metadata of format version " + version);
     }
-    if (version > VERSION_12) {
+    if (version > VERSION_13) {
       throw new MalformedBytes(
-          "metadata of format version " + version + "; this program reads versions 1 to 12",
+          "metadata of format version " + version + "; this program reads versions 1 to 13",
           UnsupportedLevel.ofFormat(version));
     }
   }
@@ -369,6 +376,7 @@ public final class MetadataCodec {
       case 35 -> new BrokerSettingsChanged(BrokerSettingsCodec.readSettings(in));
       case 36, 37, 38, 39, 40 -> TieringCodec.readEvent(in, type);
       case 41 -> new SchemaEvent(SchemaCodec.readChange(in));
+      case 42 -> MirrorCodec.readEvent(in);
       default -> throw new MalformedBytes("unknown type " + type + " of a metadata event");
     };
   }

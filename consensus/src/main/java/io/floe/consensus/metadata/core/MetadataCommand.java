@@ -57,6 +57,7 @@ public sealed interface MetadataCommand
         MetadataCommand.AllocateProducerIds,
         MetadataCommand.SecurityCommand,
         MetadataCommand.CompactionCommand,
+        MirrorCommand,
         SchemaCommand,
         TieringCommand {
 

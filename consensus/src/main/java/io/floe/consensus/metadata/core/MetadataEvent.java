@@ -52,6 +52,7 @@ public sealed interface MetadataEvent
         MetadataEvent.ProducerIdsAllocated,
         MetadataEvent.SecurityEvent,
         MetadataEvent.CompactionEvent,
+        MirrorEvent,
         SchemaEvent,
         TieringEvent {
 

@@ -85,7 +85,7 @@ public final class MetadataMachine {
     return RewriteCancellations.addedTo(state, decideAtLevel(state, command));
   }
 
-  private static Decision decideAtLevel(MetadataState state, MetadataCommand command) {
+  static Decision decideAtLevel(MetadataState state, MetadataCommand command) {
     return switch (command) {
       case FoundCluster found -> found(state, found);
       case RaiseFeatureLevel raise -> FeatureLevelDecision.decide(state, raise);
@@ -112,6 +112,7 @@ public final class MetadataMachine {
       case AllocateProducerIds allocate -> allocateProducerIds(state, allocate);
       case SecurityCommand security -> SecurityDecision.decide(state, security);
       case SchemaCommand schemas -> schemas.decide(state);
+      case MirrorCommand mirrors -> MirrorDecision.decide(state, mirrors);
       case TieringCommand tiering -> TieringDecision.decide(state, tiering);
       case CompactionCommand compaction -> CompactionDecision.decide(state, compaction);
     };

@@ -23,12 +23,14 @@ import io.floe.model.metadata.StoredProducers;
 import io.floe.model.metadata.TieringState;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.metadata.WriterId;
+import io.floe.model.mirror.MirrorState;
 import io.floe.model.schema.SchemaState;
 import io.floe.model.security.Acl;
 import io.floe.model.security.QuotaEntity;
 import io.floe.model.security.QuotaKind;
 import io.floe.model.security.SecurityState;
 import io.floe.model.security.UserRecord;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +50,7 @@ import org.pcollections.TreePVector;
 ///   0         1
 ///   +---------+-----------------------------------------------------
 ///   | version | pieces of this chunk …
-///   | 1 – 12  |
+///   | 1 – 13  |
 ///   +---------+-----------------------------------------------------
 ///
 ///   kind  piece       fields
@@ -60,7 +62,8 @@ import org.pcollections.TreePVector;
 ///   5     segment     segment record; the next of the partition before it
 ///   6     end         i32 topics, i32 partitions, i32 segments; since version 8 also
 ///                     u8 hasHadUsers, i32 users, i32 ACLs, i32 quota entities; since version 12
-///                     also i32 counted bytes of the schema registry
+///                     also i32 counted bytes of the schema registry; since version 13 also
+///                     i32 mirrors, i32 tagged ACLs, i32 mirror topics, i32 mirror partitions
 ///   7     gap         gap of the partition before it; since version 2
 ///   8     producers   producers at the start of the partition before it, i32 length, bytes; since
 ///                     version 3
@@ -76,6 +79,7 @@ import org.pcollections.TreePVector;
 ///   17    tiering     state, see [TieringCodec]; since version 11
 ///   18    remote      of the segment before it, see [TieringCodec]; since version 11
 ///   19    schemas     see [SchemaCodec]; since version 12
+///   20    mirrors     see [MirrorCodec]; since version 13
 /// ```
 ///
 /// Every piece begins with its kind (u8); the other forms are those of [MetadataCodec]. A chunk
@@ -103,6 +107,7 @@ public final class MetadataSnapshot {
   private static final int TIERING = 17;
   private static final int REMOTE = 18;
   private static final int SCHEMAS = 19;
+  private static final int MIRRORS = 20;
 
   private final Consumer<byte[]> chunks;
   private final int version;
@@ -121,6 +126,9 @@ public final class MetadataSnapshot {
 
   /// The lowest version that can say all of a state.
   private static int versionOf(MetadataState state) {
+    if (!state.mirrors().equals(MirrorState.NONE)) {
+      return MetadataCodec.VERSION_13;
+    }
     if (state.schemas().revision() > 0) {
       return MetadataCodec.VERSION_12;
     }
@@ -205,6 +213,9 @@ public final class MetadataSnapshot {
     if (version >= MetadataCodec.VERSION_12) {
       SchemaCodec.writeState(state.schemas(), () -> piece(SCHEMAS));
     }
+    if (version >= MetadataCodec.VERSION_13) {
+      MirrorEvent.describe(state.mirrors(), event -> MirrorCodec.writeEvent(piece(MIRRORS), event));
+    }
     for (TopicRecord topic : state.topics()) {
       write(topic);
     }
@@ -215,6 +226,9 @@ public final class MetadataSnapshot {
     }
     if (version >= MetadataCodec.VERSION_12) {
       out.i32((int) state.schemas().sizeBytes());
+    }
+    if (version >= MetadataCodec.VERSION_13) {
+      Arrays.stream(MirrorCodec.counts(state.mirrors())).forEach(out::i32);
     }
     chunks.accept(out.toBytes());
   }
@@ -356,6 +370,7 @@ public final class MetadataSnapshot {
         case QUOTAS ->
             quotas = quotas.plus(SecurityCodec.readEntity(in), SecurityCodec.readQuotas(in));
         case SCHEMAS -> SchemaCodec.readPiece(in, schemas);
+        case MIRRORS -> draft.mirrors = MirrorCodec.readEvent(in).applyTo(draft.mirrors);
         case END -> readEnd(in);
         default -> throw new MalformedBytes("metadata snapshot: unknown piece " + kind);
       }
@@ -409,6 +424,9 @@ public final class MetadataSnapshot {
       if (in.version() >= MetadataCodec.VERSION_12) {
         draft.schemas = schemas.done();
         checkCounts(in, (int) draft.schemas.sizeBytes());
+      }
+      if (in.version() >= MetadataCodec.VERSION_13) {
+        checkCounts(in, MirrorCodec.counts(draft.mirrors));
       }
       in.end();
     }

@@ -84,6 +84,7 @@ public final class ConsumerGroups implements AutoCloseable {
   private final WriterSide cursors;
   private final CursorMoves cursorMoves;
   private final CursorCommits cursorCommits;
+  private final MirroredCommits mirroredCommits;
   private final HeartbeatPace pace;
   private final GroupLimits limits;
   private final LogRangeServer logRanges;
@@ -166,6 +167,7 @@ public final class ConsumerGroups implements AutoCloseable {
     cursors = WriterSide.start(log, node.peers(), new GroupCursorStore(log, groups));
     cursorMoves = new CursorMoves(log, cursors);
     cursorCommits = new CursorCommits(service);
+    mirroredCommits = new MirroredCommits(log, service);
     pace = new HeartbeatPace(settings.rebalanceHeartbeatInterval(), System.nanoTime());
     logRanges = LogRangeServer.start(log, node.peers());
   }
@@ -253,6 +255,10 @@ public final class ConsumerGroups implements AutoCloseable {
   /// The share partitions that this node leads.
   public SharePartitions sharePartitions() {
     return sharePartitions;
+  }
+
+  MirroredCommits mirroredCommits() {
+    return mirroredCommits;
   }
 
   SharePersister persister() {
@@ -369,7 +375,10 @@ public final class ConsumerGroups implements AutoCloseable {
       }
       for (var partition : topic.partitions()) {
         if (record != null && record.partition(partition.partitionIndex()) != null) {
-          kept.partitions().add(partition);
+          kept.partitions()
+              .add(
+                  partition.setCommittedLeaderEpoch(
+                      MirroredCommits.ordinary(partition.committedLeaderEpoch())));
         } else {
           response.addPartition(
               topic.topicId(),
@@ -387,7 +396,10 @@ public final class ConsumerGroups implements AutoCloseable {
     }
     return (CursorCommits.isOne(known)
             ? cursorCommits.commit(context, known)
-            : service.commitOffsets(context, known, BufferSupplier.NO_CACHING))
+            : mirroredCommits.local(
+                known.groupId(),
+                () -> known.topics().stream().map(topic -> topic.topicId()),
+                () -> service.commitOffsets(context, known, BufferSupplier.NO_CACHING)))
         .thenApply(
             committed -> {
               limits.committed(request.groupId(), committed);
@@ -420,7 +432,7 @@ public final class ConsumerGroups implements AutoCloseable {
             leadership,
             (found, isHeld) ->
                 isHeld && found.errorCode() != Errors.COORDINATOR_NOT_AVAILABLE.code()
-                    ? found
+                    ? MirroredCommits.withoutMarks(found)
                     : error(group, Errors.NOT_COORDINATOR));
   }
 

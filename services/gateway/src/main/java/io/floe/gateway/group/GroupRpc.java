@@ -131,7 +131,17 @@ final class GroupRpc {
           (groups, asked) ->
               groups.transactional().commit(context(ApiKeys.TXN_OFFSET_COMMIT, (short) 5), asked));
 
-  private static final List<Kind<?>> ALL = List.of(COMMIT, FETCH, HEARTBEAT, COMMIT_IN_TRANSACTION);
+  static final Kind<OffsetCommitRequestData> COMMIT_MIRRORED =
+      new Kind<>(
+          (byte) 0,
+          ApiKeys.OFFSET_COMMIT,
+          (short) 9,
+          OffsetCommitRequestData::new,
+          OffsetCommitResponseData::new,
+          (groups, asked) -> groups.mirroredCommits().copy(asked));
+
+  private static final List<Kind<?>> ALL =
+      List.of(COMMIT, FETCH, HEARTBEAT, COMMIT_IN_TRANSACTION, COMMIT_MIRRORED);
   private static final ListenerName LISTENER = new ListenerName("NODES");
 
   private final ConsumerGroups groups;

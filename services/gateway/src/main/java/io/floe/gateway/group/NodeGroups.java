@@ -96,6 +96,21 @@ final class NodeGroups implements Groups {
 
   @Override
   public CompletionStage<CommitResult> commit(Caller caller, OffsetCommit commit) {
+    return ask(commit.groupId(), GroupRpc.COMMIT, request(commit))
+        .thenApply(answer -> result((OffsetCommitResponseData) answer));
+  }
+
+  @Override
+  public CompletionStage<CommitResult> commitMirrored(
+      String mirror, long version, OffsetCommit offsets) {
+    return ask(
+            offsets.groupId(),
+            GroupRpc.COMMIT_MIRRORED,
+            MirroredCommits.asCopy(request(offsets), mirror, version))
+        .thenApply(answer -> result((OffsetCommitResponseData) answer));
+  }
+
+  private static OffsetCommitRequestData request(OffsetCommit commit) {
     OffsetCommitRequestData request =
         new OffsetCommitRequestData().setGroupId(commit.groupId()).setRetentionTimeMs(-1);
     GroupMember member = commit.member();
@@ -122,8 +137,7 @@ final class NodeGroups implements Groups {
                   .setCommittedLeaderEpoch(offset.leaderEpoch())
                   .setCommittedMetadata(offset.metadata()));
     }
-    return ask(commit.groupId(), GroupRpc.COMMIT, request)
-        .thenApply(answer -> result((OffsetCommitResponseData) answer));
+    return request;
   }
 
   private static CommitResult result(OffsetCommitResponseData answer) {
@@ -144,6 +158,8 @@ final class NodeGroups implements Groups {
           refused.put(new GroupPartition(topic, partition), GroupError.UNKNOWN_PARTITION);
       case OFFSET_METADATA_TOO_LARGE ->
           refused.put(new GroupPartition(topic, partition), GroupError.METADATA_TOO_LARGE);
+      case Errors error when error == MirroredCommits.COMMITTED_HERE ->
+          refused.put(new GroupPartition(topic, partition), GroupError.INVALID_REQUEST);
       // The coordinator refuses a commit as a whole for everything else.
       case Errors error -> throw failure(error, null);
     }

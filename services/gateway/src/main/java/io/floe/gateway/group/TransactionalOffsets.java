@@ -61,7 +61,10 @@ public final class TransactionalOffsets implements OffsetsParticipant {
       }
       for (var partition : topic.partitions()) {
         if (record != null && record.partition(partition.partitionIndex()) != null) {
-          kept.partitions().add(partition);
+          kept.partitions()
+              .add(
+                  partition.setCommittedLeaderEpoch(
+                      MirroredCommits.ordinary(partition.committedLeaderEpoch())));
         } else {
           response.addPartition(
               topic.topicId(),
@@ -78,8 +81,14 @@ public final class TransactionalOffsets implements OffsetsParticipant {
       return CompletableFuture.completedFuture(response.build().data());
     }
     return groups
-        .service()
-        .commitTransactionalOffsets(context, known, BufferSupplier.NO_CACHING)
+        .mirroredCommits()
+        .local(
+            known.groupId(),
+            () -> known.topics().stream().map(topic -> topic.topicId()),
+            () ->
+                groups
+                    .service()
+                    .commitTransactionalOffsets(context, known, BufferSupplier.NO_CACHING))
         .thenApply(
             committed -> {
               groups.limits().committed(request.groupId(), committed);

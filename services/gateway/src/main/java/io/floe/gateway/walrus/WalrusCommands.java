@@ -141,6 +141,10 @@ final class WalrusCommands {
     Stream.of(TopicConfigs.RETENTION_BYTES, TopicConfigs.CLEANUP_POLICY)
         .filter(config -> log.metadata().topicDefaults().containsKey(config.name()))
         .forEach(config -> configs.put(config.name(), config.defaultValue()));
+    String reserved = log.metadata().mirrors().reservation(name);
+    if (reserved != null) {
+      return Reply.error(reserved);
+    }
     TopicSpec spec = TopicSpec.of(name, 1, settings.replicationFactor(), configs);
     CompletableFuture<AdminResult> created =
         admin.createTopic(caller, spec, false).toCompletableFuture();

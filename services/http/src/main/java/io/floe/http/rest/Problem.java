@@ -110,7 +110,7 @@ public final class Problem extends RuntimeException {
               INVALID_ASSIGNMENT ->
               400;
           case UNKNOWN_TOPIC, UNKNOWN_SEGMENT, UNKNOWN_NODE, UNKNOWN_USER -> 404;
-          case INVALID_REQUEST, TOPIC_EXISTS, USER_EXISTS, CONFLICT, LIMIT_REACHED -> 409;
+          case INVALID_REQUEST, TOPIC_EXISTS, USER_EXISTS, CONFLICT, LIMIT_REACHED, MIRRORED -> 409;
           case NOT_STORED -> 507;
         };
     String code = refusal.reason().name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -95,7 +95,7 @@ final class AppendHandler {
               case OVERLOADED -> Reply.Refusal.OVERLOADED;
               case NO_SPACE -> Reply.Refusal.NO_SPACE;
               case STORE_FAILED -> Reply.Refusal.STORE_FAILED;
-              case NOT_VERIFIED -> Reply.Refusal.INVALID;
+              case NOT_VERIFIED, MIRRORED -> Reply.Refusal.INVALID;
               case NOT_AUTHORIZED -> null;
             };
         yield reason == null

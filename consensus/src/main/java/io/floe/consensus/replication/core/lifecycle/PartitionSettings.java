@@ -2,6 +2,7 @@ package io.floe.consensus.replication.core.lifecycle;
 
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.mirror.MirrorLimits;
 
 /// The topic settings that apply to the writer of a partition.
 ///
@@ -37,7 +38,8 @@ public record PartitionSettings(
     return new PartitionSettings(
         topic.number(TopicConfigs.SEGMENT_BYTES),
         Math.max(TopicConfigs.SEGMENT_AGE_MILLIS_MIN, topic.number(TopicConfigs.SEGMENT_MS)),
-        topic.number(TopicConfigs.FLOE_SEGMENT_RECORDS),
+        // Only a mirror's empty batches can reach this bound.
+        Math.min(MirrorLimits.SPAN_MAX, topic.number(TopicConfigs.FLOE_SEGMENT_RECORDS)),
         topic.config(TopicConfigs.FLOE_WRITER_ROTATION).equals(TopicConfigs.AT_EACH_ROLL),
         topic.isSyncedLater());
   }

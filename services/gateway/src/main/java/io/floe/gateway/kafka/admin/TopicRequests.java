@@ -91,6 +91,10 @@ public final class TopicRequests {
     if (name.equals(TopicNames.GROUP_OFFSETS)) {
       return groups.ensureTopic().thenApply(_ -> ApiError.NONE);
     }
+    String reserved = log.metadata().mirrors().reservation(name);
+    if (reserved != null) {
+      return refused(Errors.POLICY_VIOLATION, reserved);
+    }
     CompletableFuture<ApiError> mine = new CompletableFuture<>();
     CompletableFuture<ApiError> others = beingCreated.putIfAbsent(name, mine);
     if (others != null) {
@@ -135,6 +139,10 @@ public final class TopicRequests {
   private CompletableFuture<ApiError> createForStreams(Caller caller, CreatableTopic topic) {
     if (log.metadata().topic(topic.name()) != null) {
       return Outcomes.done();
+    }
+    String reserved = log.metadata().mirrors().reservation(topic.name());
+    if (reserved != null) {
+      return refused(Errors.POLICY_VIOLATION, reserved);
     }
     ApiError problem = statusConfigProblem(topic);
     if (problem != null) {

@@ -9,7 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Keeps one fetch of an old version from returning only the empty batches that compaction leaves.
+/// Keeps one fetch of an old version from returning only the empty batches that compaction or a
+/// mirror leaves.
 ///
 /// After such a response kafka-go, whose reader sends at most version 10, starts again at offset 1.
 /// These fetches therefore continue after the empty batches. At an emptied tail, those that get no
@@ -19,9 +20,6 @@ import java.util.Map;
 final class EmptyBatches {
 
   private static final short SENT_ALONE_SINCE = 11;
-
-  /// Larger slices are not examined. So many empty batches cover 2³⁶ offsets.
-  private static final int BYTES_MAX = 64 * BatchHeader.SIZE_BYTES;
 
   private final boolean isPassing;
   private Map<FetchPart, Long> passedTo = Map.of();
@@ -70,7 +68,7 @@ final class EmptyBatches {
 
   private static boolean areEmpty(LogRead.Batches batches) {
     int sizeBytes = batches.slice().sizeBytes();
-    if (sizeBytes > BYTES_MAX || sizeBytes % BatchHeader.SIZE_BYTES != 0) {
+    if (sizeBytes % BatchHeader.SIZE_BYTES != 0) {
       return false;
     }
     try {

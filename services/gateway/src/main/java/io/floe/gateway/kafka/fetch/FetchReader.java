@@ -213,12 +213,12 @@ final class FetchReader {
     }
   }
 
-  /// Only a sealed segment can end with an empty batch, so readers that follow a busy partition do
-  /// not have their batches examined.
+  /// Only a sealed segment or a mirror's can end with an empty batch, so readers that follow
+  /// another busy partition do not have their batches examined.
   private boolean isAtSealedEnd(PartitionLog log, long offset) {
     return LastOffset.isSentIn(call.version())
         && offset >= ReadLimits.end(log, isolation)
-        && offset <= targets.openSegmentBase(log);
+        && (offset <= targets.openSegmentBase(log) || targets.isOfMirror(log));
   }
 
   private void answer() {

@@ -113,6 +113,11 @@ final class FetchTargets {
     return partition == null ? -1 : partition.last().baseOffset();
   }
 
+  /// Whether a mirror writes the partition, or has until its promotion.
+  boolean isOfMirror(PartitionLog served) {
+    return log.metadata().mirrors().topics().containsKey(served.id().topic());
+  }
+
   /// Whether a read from this offset needs the object store, and may be left to a later fetch. That
   /// of a damaged object may not: no failure is cached, so a busy client would never see it.
   boolean isDeferrable(PartitionLog served, long offset) {

@@ -63,6 +63,7 @@ public final class KafkaErrors {
       case NO_SPACE, STORE_FAILED -> Errors.KAFKA_STORAGE_ERROR;
       case NOT_AUTHORIZED -> Errors.TOPIC_AUTHORIZATION_FAILED;
       case NOT_VERIFIED -> Errors.INVALID_TXN_STATE;
+      case MIRRORED -> Errors.POLICY_VIOLATION;
     };
   }
 
@@ -101,6 +102,7 @@ public final class KafkaErrors {
       case NOT_STORED -> Errors.KAFKA_STORAGE_ERROR;
       case UNKNOWN_USER -> Errors.RESOURCE_NOT_FOUND;
       case USER_EXISTS -> Errors.DUPLICATE_RESOURCE;
+      case MIRRORED -> Errors.POLICY_VIOLATION;
     };
   }
 

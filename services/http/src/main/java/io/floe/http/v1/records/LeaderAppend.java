@@ -155,6 +155,7 @@ final class LeaderAppend {
                     OUT_OF_ORDER_SEQUENCE,
                     NOT_VERIFIED,
                     PRODUCER_FENCED,
+                    MIRRORED,
                     NOT_AUTHORIZED ->
                     Outcome.REFUSED;
               },

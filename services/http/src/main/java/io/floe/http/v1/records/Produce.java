@@ -13,6 +13,7 @@ import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordValidation;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.mirror.MirrorTopic;
 import io.floe.model.security.QuotaKind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -51,6 +52,10 @@ final class Produce {
 
   ApiResponse produce(Call call) {
     TopicRecord topic = call.topic();
+    MirrorTopic mirrored = call.metadata().mirrors().mirrored(topic.id());
+    if (mirrored != null) {
+      throw new Problem(409, "mirrored", mirrored.refusal("take writes"));
+    }
     call.requireWithin(QuotaKind.PRODUCE_BYTES);
     List<NewRecord> records = ProduceBody.parse(call, topic);
     SortedMap<Integer, List<Integer>> indexes = assignPartitions(call, topic, records);

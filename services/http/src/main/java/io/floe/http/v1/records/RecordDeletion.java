@@ -35,7 +35,8 @@ final class RecordDeletion {
     int partition = Partitions.named(call, topic).index();
     boolean isDryRun = call.isDryRun();
     Start wanted = before(call);
-    TrimResult.NotAllowed refusal = TrimResult.NotAllowed.check(call.caller(), topic);
+    TrimResult.NotAllowed refusal =
+        TrimResult.NotAllowed.check(call.caller(), call.metadata(), topic);
     if (refusal != null) {
       throw new Problem(409, "deletion-not-allowed", refusal.message());
     }

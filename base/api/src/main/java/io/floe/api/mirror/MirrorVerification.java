@@ -1,0 +1,24 @@
+package io.floe.api.mirror;
+
+import org.jspecify.annotations.Nullable;
+
+/// A comparison of mirrored topics with their source.
+///
+/// @param node runs it, and forgets it at a restart
+/// @param state `running`, `equal`, `different`, or `failed` if it could not be completed
+/// @param offsetsDone of `offsetsTotal`, for a progress bar
+/// @param records that both sides have, and that were compared
+/// @param detail the first difference, or the failure
+public record MirrorVerification(
+    int node,
+    long run,
+    String state,
+    long offsetsDone,
+    long offsetsTotal,
+    long records,
+    @Nullable String detail) {
+  public static final String RUNNING = "running";
+  public static final String EQUAL = "equal";
+  public static final String DIFFERENT = "different";
+  public static final String FAILED = "failed";
+}

@@ -1,0 +1,39 @@
+package io.floe.mirror.core;
+
+import io.floe.model.mirror.MirrorPartition;
+
+/// The rules that the simulator replaces to plant a bug. Nodes use [#SAFE].
+public interface MirrorRules {
+  MirrorRules SAFE = new MirrorRules() {};
+
+  default boolean dropsAborted() {
+    return true;
+  }
+
+  default boolean clearsProducers() {
+    return true;
+  }
+
+  /// How far a response is covered. Beyond its last whole batch lie records that were not received.
+  default long coveredEnd(long lastBatchEnd, long highWatermark) {
+    return lastBatchEnd;
+  }
+
+  /// Whether the source's log must be compared with the copy before it is read.
+  default boolean checksEpoch(int sourceEpoch) {
+    return sourceEpoch != MirrorPartition.Epoch.UNKNOWN;
+  }
+
+  /// Whether an older epoch that reaches the copy's end proves nothing.
+  default boolean probesOlderEpoch() {
+    return true;
+  }
+
+  default boolean copiesBrokerDefaults() {
+    return true;
+  }
+
+  default boolean rechecksBeforePromotion() {
+    return true;
+  }
+}

@@ -1,0 +1,92 @@
+package io.floe.mirror.core;
+
+import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.TopicConfigRules;
+import io.floe.model.metadata.TopicConfigs;
+import io.floe.model.metadata.TopicRecord;
+import io.floe.model.mirror.MirrorSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PSortedMap;
+import org.pcollections.TreePMap;
+
+/// The settings that a mirrored topic takes from its source.
+///
+/// The source's defaults are copied too: a topic that inherits unlimited retention there must not
+/// inherit seven days here.
+///
+/// @param notCopied each with the reason
+public record SettingsPlan(PSortedMap<String, String> configs, List<String> notCopied) {
+
+  /// A setting's value at the source.
+  ///
+  /// @param isOwn whether the topic sets it, and not a broker
+  public record Setting(String value, boolean isOwn) {}
+
+  public static SettingsPlan of(
+      SortedMap<String, Setting> source, FeatureLevel level, MirrorRules mirrorRules) {
+    TopicConfigRules rules = TopicConfigRules.at(level);
+    SortedMap<String, String> configs = new TreeMap<>();
+    List<String> notCopied = new ArrayList<>();
+    source.forEach(
+        (name, setting) -> {
+          String text = name + "=" + setting.value();
+          if (!MirrorSettings.isCopied(name)) {
+            if (setting.isOwn()) {
+              notCopied.add(text + ": " + whyLeftOut(name, rules));
+            }
+          } else if (setting.isOwn()
+              || (mirrorRules.copiesBrokerDefaults() && !suitsOnlyKafka(name))) {
+            String problem = rules.problem(name, setting.value());
+            if (problem == null) {
+              configs.put(name, rules.normalized(name, setting.value()));
+            } else {
+              notCopied.add(problem);
+            }
+          }
+        });
+    if (source.containsKey(TopicConfigs.CLEANUP_POLICY.name())
+        && !configs.containsKey(TopicConfigs.CLEANUP_POLICY.name())) {
+      // Kafka's empty policy keeps everything, and the default here would not.
+      configs.put(TopicConfigs.CLEANUP_POLICY.name(), TopicConfigs.CLEANUP_POLICY.defaultValue());
+      configs.put(TopicConfigs.RETENTION_MS.name(), "-1");
+      configs.put(TopicConfigs.RETENTION_BYTES.name(), "-1");
+    }
+    return new SettingsPlan(TreePMap.from(configs), notCopied);
+  }
+
+  /// Kafka's default of 1 GiB would only slow this cluster's starts and repairs.
+  private static boolean suitsOnlyKafka(String name) {
+    return name.equals(TopicConfigs.SEGMENT_BYTES.name());
+  }
+
+  private static String whyLeftOut(String name, TopicConfigRules rules) {
+    if (MirrorSettings.isLocal(name)) {
+      return "each cluster has its own replication and storage";
+    }
+    return rules.named(name) == null ? "Floe has no such setting" : "it has no effect in Floe";
+  }
+
+  /// The first setting in which the topic differs from the plan, or null.
+  public @Nullable String difference(TopicRecord topic) {
+    return Stream.concat(configs.keySet().stream(), topic.configs().keySet().stream())
+        .filter(
+            name ->
+                MirrorSettings.isCopied(name)
+                    && !Objects.equals(configs.get(name), topic.configs().get(name)))
+        .findFirst()
+        .map(
+            name ->
+                "%s is %s at the source and %s here"
+                    .formatted(
+                        name,
+                        configs.getOrDefault(name, "not set"),
+                        topic.configs().getOrDefault(name, "not set")))
+        .orElse(null);
+  }
+}

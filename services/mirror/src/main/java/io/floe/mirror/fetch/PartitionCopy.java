@@ -1,0 +1,182 @@
+package io.floe.mirror.fetch;
+
+import io.floe.api.log.AppendResult;
+import io.floe.api.log.PartitionLog;
+import io.floe.mirror.cluster.PartitionProgress;
+import io.floe.mirror.core.LagClock;
+import io.floe.mirror.core.MirrorCore;
+import io.floe.mirror.core.MirrorRules;
+import io.floe.model.batch.BatchHeader;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.mirror.MirrorChange;
+import io.floe.model.mirror.MirrorPartition;
+import io.floe.model.mirror.MirrorPartition.Epoch;
+import io.floe.model.mirror.MirrorTopic;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the [MirrorCore] of a partition that this node leads, against its log and the metadata.
+///
+/// Thread-safety: belongs to the fetcher's thread, except [#progress].
+final class PartitionCopy implements MirrorCore.Host {
+  private static final long OPEN_TRANSACTION_NANOS = Duration.ofSeconds(30).toNanos();
+
+  final PartitionLog log;
+  final TopicPartition name;
+  final Uuid sourceId;
+  final MirrorCore core = new MirrorCore(this, MirrorRules.SAFE);
+
+  private final Fetcher fetcher;
+  private final LagClock lag = new LagClock(System.nanoTime());
+  private boolean isSettled = true;
+  private boolean isConfirming;
+  private long sourceStart;
+  private long stableEnd = -1;
+  private long openSinceNanos;
+  private boolean hasOpenTransaction;
+  private volatile int checkedEpoch = MirrorCore.NO_LEADER;
+  private volatile @Nullable String sourceProblem;
+  private volatile @Nullable String localProblem;
+
+  /// What a copy needs from its fetcher.
+  interface Fetcher extends Executor {
+    MetadataState metadata();
+
+    void beginEpoch(PartitionCopy copy, MirrorChange.EpochStart start);
+
+    void fail(PartitionCopy copy, MirrorChange.Fail failure);
+
+    void appending();
+
+    /// @param records that were acknowledged
+    void appended(int records);
+  }
+
+  PartitionCopy(PartitionLog log, MirrorTopic topic, Fetcher fetcher) {
+    this.log = log;
+    this.fetcher = fetcher;
+    name = new TopicPartition(topic.name(), log.id().index());
+    sourceId =
+        new Uuid(
+            topic.sourceId().getMostSignificantBits(), topic.sourceId().getLeastSignificantBits());
+  }
+
+  /// @param problem why the source cannot be read, or null
+  void lostLeader(@Nullable String problem) {
+    core.sourceLeader(MirrorCore.NO_LEADER);
+    checkedEpoch = MirrorCore.NO_LEADER;
+    sourceProblem = problem;
+  }
+
+  void problem(String problem) {
+    sourceProblem = problem;
+  }
+
+  void observed(long logStart, long stable, long highWatermark, long nowNanos) {
+    if (stable != stableEnd || !hasOpenTransaction) {
+      openSinceNanos = nowNanos;
+    }
+    sourceStart = logStart;
+    stableEnd = stable;
+    hasOpenTransaction = stable < highWatermark;
+  }
+
+  /// A fetch was answered, perhaps only by leaving the partition out.
+  void contacted(long nowNanos) {
+    lag.observed(stableEnd, log.highWatermark(), nowNanos);
+    checkedEpoch = core.checkedEpoch();
+    sourceProblem =
+        hasOpenTransaction && nowNanos - openSinceNanos > OPEN_TRANSACTION_NANOS
+            ? "it waits for an open transaction at the source, from offset " + stableEnd
+            : null;
+  }
+
+  /// The log start that follows the source's, or null if the log has it.
+  MirrorChange.@Nullable LogStart trim() {
+    long start = Math.min(sourceStart, log.highWatermark());
+    return start > log.logStartOffset() ? new MirrorChange.LogStart(log.id(), start) : null;
+  }
+
+  PartitionProgress progress(long nowNanos) {
+    // In this order, so that the end is not older than the epochs.
+    int leaderEpoch = log.epoch();
+    int checked = checkedEpoch;
+    long end = log.highWatermark();
+    String local = localProblem;
+    return new PartitionProgress(
+        log.id().topic().value(),
+        log.id().index(),
+        leaderEpoch,
+        end,
+        checked,
+        lag.sourceEnd(),
+        lag.lagNanos(end, nowNanos) / 1_000_000,
+        lag.contactAgeNanos(nowNanos) / 1_000_000,
+        local == null ? sourceProblem : local);
+  }
+
+  @Override
+  public MirrorPartition stored() {
+    return fetcher.metadata().mirrors().partition(log.id());
+  }
+
+  /// After an unknown outcome, only a writer that is confirmed knows the end.
+  @Override
+  public long logEnd() {
+    if (!isSettled && !isConfirming) {
+      isConfirming = true;
+      var _ =
+          log.confirmLeadership()
+              .whenCompleteAsync(
+                  (isLeader, _) -> {
+                    isSettled = Boolean.TRUE.equals(isLeader);
+                    isConfirming = false;
+                  },
+                  CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, fetcher));
+    }
+    return isSettled ? log.highWatermark() : -1;
+  }
+
+  @Override
+  public void append(ByteBuffer batch) {
+    int sizeBytes = batch.remaining();
+    int records = BatchHeader.recordCount(batch, 0);
+    fetcher.appending();
+    log.appendMirrored(
+        batch, result -> fetcher.execute(() -> appended(sizeBytes, records, result)));
+  }
+
+  private void appended(int sizeBytes, int records, AppendResult result) {
+    switch (result) {
+      case AppendResult.Acked _ -> localProblem = null;
+      // The batches behind a refused one are out of order, which says nothing new.
+      case AppendResult.Refused refused
+          when refused.reason() == AppendResult.Reason.OUT_OF_ORDER_SEQUENCE -> {}
+      case AppendResult.Refused refused -> localProblem = refused.message();
+      case AppendResult.Unknown _ -> isSettled = false;
+    }
+    fetcher.appended(result instanceof AppendResult.Acked ? records : 0);
+    core.appended(sizeBytes, result instanceof AppendResult.Acked, System.nanoTime());
+  }
+
+  @Override
+  public void beginEpoch(Epoch expected, Epoch next, long skippedTo) {
+    fetcher.beginEpoch(
+        this, new MirrorChange.EpochStart(log.id(), log.epoch(), expected, next, skippedTo));
+  }
+
+  @Override
+  public void fail(String reason, boolean hasDiverged) {
+    checkedEpoch = MirrorCore.NO_LEADER;
+    fetcher.fail(
+        this,
+        new MirrorChange.Fail(
+            log.id().topic(), "partition " + log.id().index() + ": " + reason, hasDiverged));
+  }
+}

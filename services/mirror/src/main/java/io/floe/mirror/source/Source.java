@@ -1,0 +1,286 @@
+package io.floe.mirror.source;
+
+import io.floe.adminclient.ClientSettings;
+import io.floe.api.mirror.MirrorException;
+import io.floe.mirror.core.AclPlan;
+import io.floe.mirror.core.SettingsPlan;
+import io.floe.model.mirror.MirrorSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.LogDirDescription;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/// A connection to a source cluster's admin API.
+///
+/// Thread-safety: any thread; every method blocks. Errors: [MirrorException].
+public final class Source implements AutoCloseable {
+  private static final int TIMEOUT_MILLIS = 10_000;
+
+  private final Admin admin;
+  private final Map<String, Object> settings;
+
+  /// @param id zero if the source has no topic ids
+  public record Topic(UUID id, int partitions, boolean isReadable) {}
+
+  /// @param leaderEpoch -1 if the source does not tell
+  public record Position(long offset, int leaderEpoch) {}
+
+  /// What is known of some topics. One that does not exist is in neither map.
+  public record Found<T>(SortedMap<String, T> values, SortedMap<String, String> failures) {}
+
+  /// Which offset of a partition is asked for.
+  public enum Bound {
+    START,
+    STABLE_END,
+    END
+  }
+
+  private Source(Admin admin, Map<String, Object> settings) {
+    this.admin = admin;
+    this.settings = settings;
+  }
+
+  public static Source open(SourceProfiles profiles, MirrorSpec spec) {
+    Map<String, Object> settings = profiles.connect(spec);
+    Map<String, Object> own = new HashMap<>(settings);
+    own.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
+    own.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS / 2);
+    try {
+      return new Source(Admin.create(own), settings);
+    } catch (KafkaException e) {
+      throw unusable("connect to the source", "", e);
+    }
+  }
+
+  /// For another client of the same source.
+  public Map<String, Object> clientSettings() {
+    return new HashMap<>(settings);
+  }
+
+  public SourceGroups groups() {
+    return new SourceGroups(admin);
+  }
+
+  public String clusterId() {
+    return Objects.toString(
+        await("connect to the source", "", admin.describeCluster().clusterId()), "");
+  }
+
+  /// Only those that the user may describe.
+  public List<String> topicNames(Predicate<String> filter) {
+    return await("list the source's topics", "", admin.listTopics().names()).stream()
+        .filter(filter)
+        .sorted()
+        .toList();
+  }
+
+  public Found<Topic> describe(Collection<String> names) {
+    DescribeTopicsOptions options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
+    return each(
+        admin.describeTopics(names, options).topicNameValues(),
+        name -> name,
+        "Describe",
+        Source::topic);
+  }
+
+  private static Topic topic(TopicDescription found) {
+    Set<AclOperation> rights = found.authorizedOperations();
+    Uuid id = Objects.requireNonNullElse(found.topicId(), Uuid.ZERO_UUID);
+    return new Topic(
+        new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits()),
+        found.partitions().size(),
+        rights == null || rights.contains(AclOperation.READ));
+  }
+
+  public Found<SortedMap<String, SettingsPlan.Setting>> settings(Collection<String> topics) {
+    List<ConfigResource> resources =
+        topics.stream().map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name)).toList();
+    return each(
+        admin.describeConfigs(resources).values(),
+        ConfigResource::name,
+        "DescribeConfigs",
+        Source::values);
+  }
+
+  private static SortedMap<String, SettingsPlan.Setting> values(Config config) {
+    SortedMap<String, SettingsPlan.Setting> values = new TreeMap<>();
+    for (ConfigEntry entry : config.entries()) {
+      boolean isOwn = entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG;
+      if (entry.value() != null) {
+        values.put(entry.name(), new SettingsPlan.Setting(entry.value(), isOwn));
+      }
+    }
+    return values;
+  }
+
+  private static <K, V, T> Found<T> each(
+      Map<K, KafkaFuture<V>> futures,
+      Function<K, String> name,
+      String right,
+      Function<V, T> convert) {
+    Found<T> found = new Found<>(new TreeMap<>(), new TreeMap<>());
+    futures.forEach(
+        (key, future) -> {
+          String topic = name.apply(key);
+          try {
+            found.values().put(topic, convert.apply(get(future)));
+          } catch (UnknownTopicOrPartitionException _) {
+            // It is in neither map.
+          } catch (KafkaException e) {
+            found
+                .failures()
+                .put(
+                    topic,
+                    unusable("read topic " + topic + " at the source", right + " on it", e)
+                        .getMessage());
+          }
+        });
+    return found;
+  }
+
+  /// By topic, one for each partition. A topic with a partition that did not answer is missing.
+  ///
+  /// @param partitions the number of each topic's
+  public Map<String, List<Position>> offsets(Map<String, Integer> partitions, Bound bound) {
+    Map<TopicPartition, OffsetSpec> query = new HashMap<>();
+    OffsetSpec spec = bound == Bound.START ? OffsetSpec.earliest() : OffsetSpec.latest();
+    partitions.forEach(
+        (topic, count) ->
+            IntStream.range(0, count)
+                .forEach(index -> query.put(new TopicPartition(topic, index), spec)));
+    IsolationLevel isolation =
+        bound == Bound.STABLE_END ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
+    ListOffsetsResult result = admin.listOffsets(query, new ListOffsetsOptions(isolation));
+    Map<String, List<Position>> found = new HashMap<>();
+    partitions.forEach(
+        (topic, count) -> {
+          try {
+            List<Position> positions = new ArrayList<>();
+            for (int index = 0; index < count; index++) {
+              ListOffsetsResultInfo info =
+                  get(result.partitionResult(new TopicPartition(topic, index)));
+              positions.add(new Position(info.offset(), info.leaderEpoch().orElse(-1)));
+            }
+            if (positions.stream().allMatch(position -> position.offset() >= 0)) {
+              found.put(topic, positions);
+            }
+          } catch (KafkaException _) {
+            // The caller reports the missing topic.
+          }
+        });
+    return found;
+  }
+
+  /// The bytes of the largest replica of each partition, by topic. Empty without Describe on the
+  /// cluster.
+  public Map<String, Long> sizes() {
+    Map<TopicPartition, Long> largest = new HashMap<>();
+    try {
+      List<Integer> brokers = get(admin.describeCluster().nodes()).stream().map(Node::id).toList();
+      for (Map<String, LogDirDescription> broker :
+          get(admin.describeLogDirs(brokers).allDescriptions()).values()) {
+        broker
+            .values()
+            .forEach(
+                directory ->
+                    directory
+                        .replicaInfos()
+                        .forEach(
+                            (partition, replica) ->
+                                largest.merge(partition, replica.size(), Math::max)));
+      }
+    } catch (KafkaException _) {
+      return Map.of();
+    }
+    Map<String, Long> sizes = new HashMap<>();
+    largest.forEach((partition, bytes) -> sizes.merge(partition.topic(), bytes, Long::sum));
+    return sizes;
+  }
+
+  public List<AclPlan.Entry> acls() {
+    return await(
+            "list the source's ACLs",
+            "Describe on the cluster",
+            admin.describeAcls(AclBindingFilter.ANY).values())
+        .stream()
+        .map(SourceAcls::entry)
+        .toList();
+  }
+
+  /// @param right that the user lacks if the source denies it
+  static <T> T await(String action, String right, KafkaFuture<T> future) {
+    try {
+      return get(future);
+    } catch (KafkaException e) {
+      throw unusable(action, right, e);
+    }
+  }
+
+  /// Errors: the `KafkaException` with which the future has failed.
+  static <T> T get(KafkaFuture<T> future) {
+    try {
+      return future.get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof KafkaException known ? known : new KafkaException(e.getCause());
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new MirrorException(MirrorException.Reason.UNAVAILABLE, "the node is stopping");
+    }
+  }
+
+  /// @param right that the user lacks if the failure is a denial
+  public static MirrorException unusable(String action, String right, KafkaException failure) {
+    String message =
+        switch (failure) {
+          case AuthorizationException _ -> action + ": the source's user needs " + right;
+          case TimeoutException _ ->
+              action + ": no answer in time; check the addresses that its brokers advertise";
+          default -> ClientSettings.describe(action, failure);
+        };
+    return new MirrorException(MirrorException.Reason.SOURCE_UNUSABLE, "cannot " + message);
+  }
+
+  @Override
+  public void close() {
+    // Kafka's client does not close on an interrupted thread.
+    boolean isInterrupted = Thread.interrupted();
+    admin.close(Duration.ZERO);
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,272 @@
+package io.floe.mirror.sync;
+
+import io.floe.api.mirror.MirrorException;
+import io.floe.mirror.cluster.LocalCluster;
+import io.floe.mirror.cluster.MirrorProgress;
+import io.floe.mirror.cluster.SyncReport;
+import io.floe.mirror.core.AclPlan;
+import io.floe.mirror.core.TombstoneWatch;
+import io.floe.mirror.source.Source;
+import io.floe.mirror.source.SourceGroups;
+import io.floe.mirror.source.SourceProfiles;
+import io.floe.model.PartitionId;
+import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.TopicRecord;
+import io.floe.model.mirror.Mirror;
+import io.floe.model.mirror.MirrorChange;
+import io.floe.model.mirror.MirrorSpec;
+import io.floe.model.mirror.MirrorTopic;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes a pass over a mirror's source at each interval, while this node leads the metadata. Two
+/// nodes may do so for a moment, which the versions in their changes make harmless.
+///
+/// Thread-safety: the public methods may be called from any thread, and do not block.
+public final class MirrorSync {
+  private static final Logger LOG = LoggerFactory.getLogger(MirrorSync.class);
+
+  private final String name;
+  private final LocalCluster cluster;
+  private final SourceProfiles profiles;
+  private final Duration interval;
+  private final Thread thread;
+  private final Semaphore wakeUps = new Semaphore(0);
+  private volatile @Nullable SyncReport report;
+
+  // The following belong to the thread.
+  private final TopicCopier topics;
+  private final GroupCopier groups;
+  private final TombstoneWatch tombstones = new TombstoneWatch();
+  private @Nullable Source source;
+  private @Nullable MirrorSpec connectedWith;
+
+  public MirrorSync(
+      String name,
+      LocalCluster cluster,
+      SourceProfiles profiles,
+      Duration interval,
+      int replicationFactor) {
+    this.name = name;
+    this.cluster = cluster;
+    this.profiles = profiles;
+    this.interval = interval;
+    topics = new TopicCopier(cluster, replicationFactor);
+    groups = new GroupCopier(cluster);
+    thread = Thread.ofVirtual().name("floe-mirror-sync").unstarted(this::run);
+  }
+
+  public void start() {
+    thread.start();
+  }
+
+  /// Begins the next pass without waiting for the interval.
+  public void wake() {
+    wakeUps.release();
+  }
+
+  public void close() {
+    thread.interrupt();
+  }
+
+  /// Null unless this node leads the metadata.
+  public @Nullable SyncReport report() {
+    return report;
+  }
+
+  private void run() {
+    try {
+      while (!Thread.currentThread().isInterrupted()) {
+        tryPass();
+        var _ = wakeUps.tryAcquire(interval.toNanos(), TimeUnit.NANOSECONDS);
+        wakeUps.drainPermits();
+      }
+    } catch (InterruptedException _) {
+      // The mirror was deleted, or the node stops.
+    } finally {
+      disconnect();
+    }
+  }
+
+  private void tryPass() {
+    SyncReport last = Objects.requireNonNullElse(report, SyncReport.EMPTY);
+    try {
+      if (!cluster.leadsMetadata()) {
+        report = null;
+        disconnect();
+        return;
+      }
+      MetadataState state = cluster.metadata();
+      Mirror mirror = state.mirrors().mirrors().get(name);
+      report = mirror == null ? SyncReport.EMPTY : pass(state, mirror, last);
+    } catch (RuntimeException e) {
+      disconnect();
+      String problem =
+          e instanceof MirrorException ? String.valueOf(e.getMessage()) : "the pass failed: " + e;
+      boolean isFinished = cluster.metadata().mirrors().isFinished(name);
+      // After the last promotion, the source is expected to go away.
+      report = isFinished ? SyncReport.EMPTY : last.failed(problem);
+      if (!isFinished
+          && !last.problems().contains(problem)
+          && !Thread.currentThread().isInterrupted()) {
+        LOG.atWarn()
+            .addKeyValue("mirror", name)
+            .addKeyValue("cause", problem)
+            .log("topics, settings and offsets were not copied; retrying");
+      }
+    }
+  }
+
+  private SyncReport pass(MetadataState state, Mirror mirror, SyncReport last) {
+    if (mirror.isPaused() || state.mirrors().isFinished(name)) {
+      SyncReport kept = mirror.isPaused() ? last : SyncReport.EMPTY;
+      return new SyncReport(
+          List.of(),
+          kept.notCopied(),
+          kept.clampedGroups(),
+          kept.settingsNotCopied(),
+          writtenAtSource(state, mirror));
+    }
+    Source connected = connect(mirror);
+    TopicCopier.Result copied = topics.copy(state, mirror, connected);
+    List<String> problems = new ArrayList<>();
+    copied.problems().forEach((topic, problem) -> problems.add("topic " + topic + ": " + problem));
+    List<String> notCopied = new ArrayList<>(copied.notCopied());
+    SourceGroups.Listing listing =
+        connected
+            .groups()
+            .list(mirror.spec().groupFilter(), AclCopier.topicNames(cluster.metadata(), mirror));
+    problems.addAll(listing.failures());
+    listing
+        .shareGroups()
+        .forEach(group -> notCopied.add("group " + group + ": share groups are not copied"));
+    MirrorProgress progress = cluster.progress(name);
+    GroupCopier.Result offsets =
+        groups.copy(
+            name,
+            mirror.version(),
+            listing.offsetsIn(copied.confirmed().keySet()),
+            GroupCopier.ends(state, progress));
+    problems.addAll(offsets.problems());
+    notCopied.addAll(offsets.notCopied());
+    if (mirror.spec().copiesAcls() && listing.failures().isEmpty()) {
+      AclPlan plan =
+          AclCopier.plan(cluster.metadata(), mirror, connected, listing.offsets().keySet());
+      problems.addAll(AclCopier.apply(cluster, name, mirror.version(), plan));
+      notCopied.addAll(plan.notCopied());
+    }
+    markComplete(state, copied.confirmed(), connected, progress);
+    // What a change of the mirror has refused is no problem, and the next pass follows at once.
+    return cluster.mirror(name).version() != mirror.version()
+        ? last
+        : new SyncReport(
+            problems,
+            notCopied,
+            offsets.clamped(),
+            copied.settingsNotCopied(),
+            writtenAtSource(state, mirror));
+  }
+
+  private void markComplete(
+      MetadataState state,
+      Map<String, Integer> confirmed,
+      Source connected,
+      MirrorProgress progress) {
+    long now = System.currentTimeMillis();
+    Map<String, Integer> due = new HashMap<>();
+    Map<String, TopicId> ids = new HashMap<>();
+    for (MirrorTopic topic : state.mirrors().topicsOf(name)) {
+      TopicRecord record = state.topic(topic.id());
+      Integer partitions = confirmed.get(topic.name());
+      if (record != null && partitions != null && TombstoneWatch.isDue(record, topic, now)) {
+        due.put(topic.name(), partitions);
+        ids.put(topic.name(), topic.id());
+      }
+    }
+    tombstones.retain(Set.copyOf(ids.values()));
+    Map<Long, List<TopicId>> complete = new TreeMap<>();
+    connected
+        .offsets(due, Source.Bound.STABLE_END)
+        .forEach(
+            (topic, ends) -> {
+              TopicId id = Objects.requireNonNull(ids.get(topic));
+              long millis =
+                  tombstones.observe(
+                      id,
+                      now,
+                      TopicCopier.offsets(ends),
+                      index -> progress.endOffset(new PartitionId(id, index)));
+              if (millis >= 0) {
+                complete.computeIfAbsent(millis, _ -> new ArrayList<>()).add(id);
+              }
+            });
+    complete.forEach(
+        (millis, own) -> {
+          var _ = cluster.change(new MirrorChange.MarkComplete(own, millis));
+        });
+  }
+
+  /// The topics whose source has grown since their planned promotion.
+  private List<String> writtenAtSource(MetadataState state, Mirror mirror) {
+    List<MirrorTopic> promoted =
+        state.mirrors().topicsOf(name).stream()
+            .filter(topic -> promotedEnd(state, topic, 0) >= 0)
+            .toList();
+    if (promoted.isEmpty()) {
+      return List.of();
+    }
+    Source connected = connect(mirror);
+    Map<String, Source.Topic> found =
+        connected.describe(promoted.stream().map(MirrorTopic::name).toList()).values();
+    Map<String, Integer> counts = new HashMap<>();
+    found.forEach((topic, description) -> counts.put(topic, description.partitions()));
+    Map<String, List<Source.Position>> ends = connected.offsets(counts, Source.Bound.END);
+    List<String> written = new ArrayList<>();
+    for (MirrorTopic topic : promoted) {
+      List<Source.Position> own = ends.getOrDefault(topic.name(), List.of());
+      if (TopicCopier.isSameTopic(topic, found.get(topic.name()))
+          && IntStream.range(0, own.size())
+              .anyMatch(
+                  index ->
+                      own.get(index).offset() > Math.max(0, promotedEnd(state, topic, index)))) {
+        written.add(topic.name());
+      }
+    }
+    return written;
+  }
+
+  private static long promotedEnd(MetadataState state, MirrorTopic topic, int index) {
+    return state.mirrors().partition(new PartitionId(topic.id(), index)).promotedEnd();
+  }
+
+  private Source connect(Mirror mirror) {
+    Source connected = source;
+    if (connected == null || !mirror.spec().equals(connectedWith)) {
+      disconnect();
+      connected = Source.open(profiles, mirror.spec());
+      source = connected;
+      connectedWith = mirror.spec();
+    }
+    return connected;
+  }
+
+  private void disconnect() {
+    if (source != null) {
+      source.close();
+      source = null;
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/// Copies a source's topics, settings, group offsets and ACLs, one pass at a time.
+@NullMarked
+package io.floe.mirror.sync;
+
+import org.jspecify.annotations.NullMarked;
