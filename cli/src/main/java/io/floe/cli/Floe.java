@@ -9,6 +9,7 @@ import io.floe.cli.debug.DebugCommand;
 import io.floe.cli.demo.DemoCommand;
 import io.floe.cli.group.GroupCommand;
 import io.floe.cli.inspect.InspectCommand;
+import io.floe.cli.mirror.MirrorCommand;
 import io.floe.cli.options.ConsumeFrom;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
@@ -67,6 +68,7 @@ import picocli.CommandLine.Spec;
       SegmentCommand.class,
       TieringCommand.class,
       SchemaCommand.class,
+      MirrorCommand.class,
       GroupCommand.class,
       TransactionCommand.class,
       SecurityCommand.class,

@@ -4,14 +4,13 @@ import org.jspecify.annotations.Nullable;
 
 /// A comparison of mirrored topics with their source.
 ///
-/// @param node runs it, and forgets it at a restart
+/// @param id the node that runs it, and forgets it at a restart; then `-` and the number of the run
 /// @param state `running`, `equal`, `different`, or `failed` if it could not be completed
 /// @param offsetsDone of `offsetsTotal`, for a progress bar
 /// @param records that both sides have, and that were compared
 /// @param detail the first difference, or the failure
 public record MirrorVerification(
-    int node,
-    long run,
+    String id,
     String state,
     long offsetsDone,
     long offsetsTotal,

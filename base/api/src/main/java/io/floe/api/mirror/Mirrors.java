@@ -31,8 +31,10 @@ public interface Mirrors {
 
   CompletionStage<MirrorStatus> status(Caller caller, String name);
 
-  /// Makes one attempt, which takes at least five seconds if it succeeds.
-  CompletionStage<Cutover> promote(Caller caller, String name, List<String> topics);
+  /// Makes one attempt, which takes at least five seconds if it succeeds. A validation only looks
+  /// once for obstacles.
+  CompletionStage<Cutover> promote(
+      Caller caller, String name, List<String> topics, boolean validateOnly);
 
   /// Promotes without contacting the source.
   CompletionStage<Cutover> failover(
@@ -40,7 +42,7 @@ public interface Mirrors {
 
   /// Starts to compare the copy with the source, on this node.
   CompletionStage<MirrorVerification> startVerification(
-      Caller caller, String name, List<String> topics);
+      Caller caller, String name, List<String> topics, boolean validateOnly);
 
   /// One of this node's recent runs.
   CompletionStage<MirrorVerification> verification(Caller caller, String name, long run);

@@ -79,13 +79,14 @@ public record GuardedMirrors(Mirrors mirrors, Guard guard) implements Mirrors {
   }
 
   @Override
-  public CompletionStage<Cutover> promote(Caller caller, String name, List<String> topics) {
+  public CompletionStage<Cutover> promote(
+      Caller caller, String name, List<String> topics, boolean validateOnly) {
     return change(
         caller,
         "promote-mirror",
         describe(name, topics),
-        false,
-        () -> mirrors.promote(caller, name, topics),
+        validateOnly,
+        () -> mirrors.promote(caller, name, topics, validateOnly),
         Cutover::promoted);
   }
 
@@ -103,13 +104,13 @@ public record GuardedMirrors(Mirrors mirrors, Guard guard) implements Mirrors {
 
   @Override
   public CompletionStage<MirrorVerification> startVerification(
-      Caller caller, String name, List<String> topics) {
+      Caller caller, String name, List<String> topics, boolean validateOnly) {
     return change(
         caller,
         "verify-mirror",
         describe(name, topics),
-        false,
-        () -> mirrors.startVerification(caller, name, topics),
+        validateOnly,
+        () -> mirrors.startVerification(caller, name, topics, validateOnly),
         _ -> true);
   }
 

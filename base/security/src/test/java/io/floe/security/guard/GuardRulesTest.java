@@ -45,12 +45,14 @@ import io.floe.api.log.Log;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.metrics.Metric;
+import io.floe.api.mirror.Mirrors;
 import io.floe.api.security.AccessDeniedException;
 import io.floe.api.share.ShareSession;
 import io.floe.api.transaction.TransactionalWrite;
 import io.floe.api.transaction.Transactions;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
+import io.floe.model.mirror.MirrorSpec;
 import io.floe.model.schema.Fingerprint;
 import io.floe.model.schema.RegistryMode;
 import io.floe.model.schema.RegistrySettings;
@@ -104,6 +106,7 @@ class GuardRulesTest {
   private static final List<ConfigUpdate> CONFIGS = List.of(new ConfigUpdate("retention.ms", "1"));
   private static final StoredSchema SCHEMA =
       new StoredSchema(SchemaFormat.JSON, SchemaText.of("{}"), List.of(), new Fingerprint(1, 2));
+  private static final MirrorSpec SPEC = MirrorSpec.of("kafka:9092", ".*");
   private static final ByteBuffer BATCH = ByteBuffer.allocate(0);
   private static final List<Acl> EVERYTHING =
       Stream.of(Resource.topic("*"), Resource.group("*"), Resource.transactionalId("*"), CLUSTER)
@@ -117,6 +120,7 @@ class GuardRulesTest {
           CompactionAdmin.class,
           TieringAdmin.class,
           SchemaAdmin.class,
+          Mirrors.class,
           Log.class,
           PartitionLog.class,
           Groups.class,
@@ -134,7 +138,11 @@ class GuardRulesTest {
 
   /// No ACL grants these.
   private static final Set<String> NODE_ONLY =
-      Set.of("PartitionLog.appendMarker", "Groups.exportOffsets");
+      Set.of(
+          "PartitionLog.appendMarker",
+          "PartitionLog.appendMirrored",
+          "Groups.exportOffsets",
+          "Groups.commitMirrored");
 
   /// These need no right. They return another guarded interface, or what a listener routes by, or
   /// the positions of a partition that the caller was allowed to obtain.
@@ -293,6 +301,41 @@ class GuardRulesTest {
               .needs(ALTER, CLUSTER)
               .audits("alter-registry"),
           changeSchemas(new SchemaChange.SkipIds(9)).needs(ALTER, CLUSTER).audits("alter-registry"),
+          new Rule("Mirrors.create", a -> a.node.mirrors().create(a.me, "old", SPEC, false))
+              .superUser()
+              .audits("create-mirror"),
+          new Rule("Mirrors.alter", a -> a.node.mirrors().alter(a.me, "old", SPEC, false))
+              .superUser()
+              .audits("alter-mirror"),
+          new Rule(
+                  "Mirrors.setPaused",
+                  a -> a.node.mirrors().setPaused(a.me, "old", List.of(), true, false))
+              .superUser()
+              .audits("pause-mirror"),
+          new Rule(
+                  "Mirrors.setPaused",
+                  a -> a.node.mirrors().setPaused(a.me, "old", List.of(), false, false))
+              .superUser()
+              .audits("resume-mirror"),
+          new Rule("Mirrors.delete", a -> a.node.mirrors().delete(a.me, "old", false))
+              .superUser()
+              .audits("delete-mirror"),
+          new Rule("Mirrors.promote", a -> a.node.mirrors().promote(a.me, "old", List.of(), false))
+              .superUser()
+              .audits("promote-mirror"),
+          new Rule(
+                  "Mirrors.failover", a -> a.node.mirrors().failover(a.me, "old", List.of(), false))
+              .superUser()
+              .audits("failover-mirror"),
+          new Rule(
+                  "Mirrors.startVerification",
+                  a -> a.node.mirrors().startVerification(a.me, "old", List.of(), false))
+              .superUser()
+              .audits("verify-mirror"),
+          new Rule("Mirrors.verification", a -> a.node.mirrors().verification(a.me, "old", 1))
+              .superUser(),
+          report("Mirrors.list", a -> a.node.mirrors().list(a.me)),
+          report("Mirrors.status", a -> a.node.mirrors().status(a.me, "old")),
           report("Admin.cluster", a -> a.admin().cluster(a.me)),
           report("Admin.health", a -> a.admin().health(a.me)),
           report("Admin.upgradeStatus", a -> a.admin().upgradeStatus(a.me)),
@@ -656,6 +699,8 @@ class GuardRulesTest {
             "metrics",
             "findings",
             "security",
+            "mirrors",
+            "mirrorMetadata",
             // The Kafka listener authorizes logger requests, like other requests for broker
             // configs.
             "loggers",

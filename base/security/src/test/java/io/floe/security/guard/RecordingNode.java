@@ -24,6 +24,8 @@ import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
 import io.floe.api.metrics.Metrics;
+import io.floe.api.mirror.Cutover;
+import io.floe.api.mirror.Mirrors;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Security;
 import io.floe.api.share.AcquiredRecords;
@@ -144,6 +146,9 @@ final class RecordingNode implements LogService, AutoCloseable {
             .withFallback(ConfigFactory.parseResources("reference.conf"))
             .resolve();
     secured = SecuredNode.start(this, config, dataDir, UnaryOperator.identity());
+    secured.provideMirrors(recording(Mirrors.class));
+    results.put(
+        "Mirrors.promote", new Cutover(true, List.of(), List.of(), false, List.of(), List.of()));
   }
 
   private static TopicRecord topic(String name, int number) {

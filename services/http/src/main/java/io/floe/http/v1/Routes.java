@@ -5,6 +5,7 @@ import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Route;
 import io.floe.http.rest.Rule;
 import io.floe.http.v1.admin.AdminRoutes;
+import io.floe.http.v1.admin.MirrorRoutes;
 import io.floe.http.v1.groups.GroupRoutes;
 import io.floe.http.v1.records.RecordRoutes;
 import io.floe.http.v1.security.SecurityRoutes;
@@ -32,6 +33,7 @@ public final class Routes {
     routes.add(Route.of("GET", "/v1/openapi.yaml", Rule.ANY_CALLER, _ -> openApi()));
     routes.addAll(Route.allOnKafka(AdminRoutes.all(defaultReplicationFactor)));
     routes.addAll(Route.allOnKafka(StatisticsRoutes.all()));
+    routes.addAll(Route.allOnKafka(MirrorRoutes.all()));
     routes.addAll(RecordRoutes.all());
     routes.addAll(Route.allOnKafka(GroupRoutes.all()));
     routes.addAll(Route.allOnKafka(TransactionRoutes.all()));

@@ -5,6 +5,8 @@ import { href, parseHref, View } from './lib/location.js';
 import { denial, mayOnCluster } from './lib/session.js';
 import { groupPage } from './pages/groups/group.js';
 import { groupsPage } from './pages/groups/list.js';
+import { mirrorsPage } from './pages/mirrors/list.js';
+import { mirrorPage } from './pages/mirrors/mirror.js';
 import { nodesPage } from './pages/nodes/list.js';
 import { nodePage } from './pages/nodes/node.js';
 import { overviewPage } from './pages/overview.js';
@@ -50,6 +52,8 @@ function route(view) {
   if (section === 'transactions' && length === 2) return transactionPage(view, name);
   if (section === 'schemas' && length === 1) return subjectsPage(view);
   if (section === 'schemas' && length === 2) return subjectPage(view, name);
+  if (section === 'mirrors' && length === 1) return mirrorsPage(view);
+  if (section === 'mirrors' && length === 2) return mirrorPage(view, name);
   if (section === 'topics' && length === 1) return topicsPage(view);
   if (section === 'topics' && TOPIC.test(name)) {
     if (length <= 3 && isTopicTab(tab)) return topicPage(view, name, tab);

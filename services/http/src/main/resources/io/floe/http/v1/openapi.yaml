@@ -14,6 +14,7 @@ tags:
   - name: Groups
   - name: Transactions
   - name: Schemas
+  - name: Mirrors
   - name: Security
   - name: Diagnostics
 # The last entry is a node without security, or a client certificate.
@@ -1833,6 +1834,229 @@ paths:
               schema: {type: string}
         default: {$ref: "#/components/responses/Problem"}
 
+  # Mirrors
+
+  /v1/mirrors:
+    get:
+      tags: [Mirrors]
+      operationId: listMirrors
+      summary: List the mirrors
+      parameters:
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: The mirrors, by name.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/MirrorPage"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      tags: [Mirrors]
+      operationId: createMirror
+      summary: Start to copy the topics of another cluster at their offsets
+      description: >-
+        The status is 502 if the source cannot be reached, refuses the login or denies a right.
+      parameters:
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/NewMirror"}
+      responses:
+        "200":
+          description: What it would copy.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/MirrorPlan"}
+        "201":
+          description: What it copies.
+          headers:
+            Location: {schema: {type: string}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/MirrorPlan"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/mirrors/{mirror}:
+    get:
+      tags: [Mirrors]
+      operationId: getMirror
+      summary: Get a mirror's state and lag
+      parameters:
+        - $ref: "#/components/parameters/mirror"
+      responses:
+        "200":
+          description: The mirror, as the leaders of its partitions report it.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Mirror"}
+        default: {$ref: "#/components/responses/Problem"}
+    patch:
+      tags: [Mirrors]
+      operationId: alterMirror
+      summary: Change what a mirror copies, or how it connects
+      description: >-
+        A missing field stays as it is. Topics that no longer match stay mirrored.
+      parameters:
+        - $ref: "#/components/parameters/mirror"
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/MirrorChange"}
+      responses:
+        "200":
+          description: What it copies, or would.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/MirrorPlan"}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      tags: [Mirrors]
+      operationId: deleteMirror
+      summary: Delete a mirror whose topics are promoted or deleted
+      parameters:
+        - $ref: "#/components/parameters/mirror"
+        - $ref: "#/components/parameters/dryRun"
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/mirrors/{mirror}/pause:
+    post:
+      tags: [Mirrors]
+      operationId: pauseMirror
+      summary: Stop copying
+      parameters:
+        - $ref: "#/components/parameters/mirror"
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/MirrorTopics"}
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/mirrors/{mirror}/resume:
+    post:
+      tags: [Mirrors]
+      operationId: resumeMirror
+      summary: Continue with paused and failed topics
+      parameters:
+        - $ref: "#/components/parameters/mirror"
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/MirrorTopics"}
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/mirrors/{mirror}/promote:
+    post:
+      tags: [Mirrors]
+      operationId: promoteMirror
+      summary: Make topics writable once nothing uses their source
+      description: >-
+        Makes one attempt, which takes at least five seconds if it succeeds. Repeat it while
+        `promoted` is false and `retriable` is true.
+      parameters:
+        - $ref: "#/components/parameters/mirror"
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/MirrorTopics"}
+      responses:
+        "200":
+          description: Whether the topics are promoted, or what keeps them from it.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Cutover"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/mirrors/{mirror}/failover:
+    post:
+      tags: [Mirrors]
+      operationId: failOverMirror
+      summary: Make topics writable without contacting their source
+      description: >-
+        Whatever was not copied is lost.
+      parameters:
+        - $ref: "#/components/parameters/mirror"
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/MirrorTopics"}
+      responses:
+        "200":
+          description: What was last known of the topics.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Cutover"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/mirrors/{mirror}/verifications:
+    post:
+      tags: [Mirrors]
+      operationId: verifyMirror
+      summary: Compare records, settings, group offsets and ACLs with the source
+      parameters:
+        - $ref: "#/components/parameters/mirror"
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/MirrorTopics"}
+      responses:
+        "200":
+          description: It would start.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        "202":
+          description: It has started on this node.
+          headers:
+            Location: {schema: {type: string}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/MirrorVerification"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/mirrors/{mirror}/verifications/{run}:
+    get:
+      tags: [Mirrors]
+      operationId: getMirrorVerification
+      summary: Get the progress or the result of a verification
+      parameters:
+        - $ref: "#/components/parameters/mirror"
+        - $ref: "#/components/parameters/run"
+      responses:
+        "200":
+          description: The verification.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/MirrorVerification"}
+        default: {$ref: "#/components/responses/Problem"}
+
 components:
   securitySchemes:
     password: {type: http, scheme: basic, description: Only over TLS.}
@@ -1931,6 +2155,7 @@ components:
       in: query
       description: A search starts no further batch after this many uncompressed bytes.
       schema: {type: integer, minimum: 1, maximum: 1073741824, default: 67108864}
+    mirror: {name: mirror, in: path, required: true, schema: {type: string}}
     run: {name: run, in: path, required: true, schema: {type: string}}
     after:
       name: after
@@ -3675,3 +3900,127 @@ components:
         clientId: {type: string}
         ip: {type: string}
         limits: {$ref: "#/components/schemas/QuotaLimits"}
+
+    # Mirrors
+
+    NewMirror:
+      type: object
+      required: [name, source, topics]
+      properties:
+        name: {type: string}
+        source: {type: string, description: The source's bootstrap servers., example: "kafka-1:9092"}
+        sourceProfile: {type: string, description: "A profile in `floe.mirror.profiles-dir`, without `.properties`; empty for none."}
+        topics: {type: string, description: A regular expression that matches whole topic names.}
+        exclude: {type: string, description: "A regular expression for topics to leave out; empty for none."}
+        groups: {type: string, description: "A regular expression for the groups whose offsets are copied; all by default."}
+        acls: {type: boolean, description: Whether ACLs are copied.}
+        rateBytes: {type: integer, format: int64, minimum: 0, description: "The most bytes a second for the cluster; 0 for no limit."}
+
+    MirrorChange:
+      type: object
+      properties:
+        source: {type: string, description: The source's bootstrap servers., example: "kafka-1:9092"}
+        sourceProfile: {type: string, description: "A profile in `floe.mirror.profiles-dir`, without `.properties`; empty for none."}
+        topics: {type: string, description: A regular expression that matches whole topic names.}
+        exclude: {type: string, description: "A regular expression for topics to leave out; empty for none."}
+        groups: {type: string, description: "A regular expression for the groups whose offsets are copied; all by default."}
+        acls: {type: boolean, description: Whether ACLs are copied.}
+        rateBytes: {type: integer, format: int64, minimum: 0, description: "The most bytes a second for the cluster; 0 for no limit."}
+
+    MirrorTopics:
+      type: object
+      properties:
+        topics: {type: array, maxItems: 5000, items: {type: string}, description: "By default, all that are not promoted."}
+
+    MirrorPlan:
+      type: object
+      required: [dryRun, sourceClusterId, topics, groups, acls, warnings]
+      properties:
+        dryRun: {type: boolean}
+        sourceClusterId: {type: string}
+        topics:
+          type: array
+          items:
+            type: object
+            required: [name, partitions, offsets, sizeBytes, problem, notCopied]
+            properties:
+              name: {type: string}
+              partitions: {type: integer}
+              offsets: {type: integer, format: int64, description: Between the log starts and the ends.}
+              sizeBytes: {type: integer, format: int64, nullable: true, description: "Of one replica; null without Describe on the source cluster."}
+              problem: {type: string, nullable: true, description: Why it cannot be mirrored.}
+              notCopied: {type: array, items: {type: string}, description: "Settings that Floe refuses or ignores."}
+        groups: {type: array, items: {type: string}, description: "The groups with offsets in these topics."}
+        acls: {type: integer, nullable: true, description: How many ACLs are copied.}
+        warnings: {type: array, items: {type: string}}
+
+    MirrorState: {type: string, enum: [mirroring, paused, failed, promoted]}
+
+    Mirror:
+      description: A lag is null while it is unknown for some partition.
+      type: object
+      required:
+        [name, state, source, sourceProfile, sourceClusterId, topics, exclude, groups, acls,
+         rateBytes, lagRecords, lagSeconds, contactAgeSeconds, problems, notCopied, clampedGroups,
+         mirrorTopics]
+      properties:
+        name: {type: string}
+        state: {$ref: "#/components/schemas/MirrorState"}
+        source: {type: string}
+        sourceProfile: {type: string, nullable: true}
+        sourceClusterId: {type: string}
+        topics: {type: string}
+        exclude: {type: string, nullable: true}
+        groups: {type: string}
+        acls: {type: boolean}
+        rateBytes: {type: integer, format: int64}
+        lagRecords: {type: integer, format: int64, nullable: true, description: "Offsets that the source had at the last contact, and the copy lacks."}
+        lagSeconds: {type: number, nullable: true, description: The time since the copy last had all that the source was known to have.}
+        contactAgeSeconds: {type: number, nullable: true, description: The time since the source last answered.}
+        problems: {type: array, items: {type: string}, description: "What keeps it from copying now."}
+        notCopied: {type: array, items: {type: string}, description: "Topics, groups and ACLs that are left out, with the reasons."}
+        clampedGroups: {type: array, items: {type: string}, description: "Groups whose offset at the source was beyond the copy."}
+        mirrorTopics: {type: array, items: {$ref: "#/components/schemas/MirrorTopic"}}
+
+    MirrorTopic:
+      type: object
+      required: [name, state, partitions, lagRecords, lagSeconds, contactAgeSeconds, problems, notCopied]
+      properties:
+        name: {type: string}
+        state: {$ref: "#/components/schemas/MirrorState"}
+        partitions: {type: integer}
+        lagRecords: {type: integer, format: int64, nullable: true, description: "Offsets that the source had at the last contact, and the copy lacks."}
+        lagSeconds: {type: number, nullable: true, description: The time since the copy last had all that the source was known to have.}
+        contactAgeSeconds: {type: number, nullable: true, description: The time since the source last answered.}
+        problems: {type: array, items: {type: string}}
+        notCopied: {type: array, items: {type: string}, description: "Settings that Floe refuses or ignores."}
+
+    MirrorPage:
+      type: object
+      required: [items, next, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Mirror"}}
+        next: {type: string, nullable: true}
+        total: {type: integer}
+
+    Cutover:
+      type: object
+      required: [promoted, topics, obstacles, retriable, notCopied, clampedGroups]
+      properties:
+        promoted: {type: boolean, description: Whether the topics now take writes.}
+        topics: {type: array, items: {$ref: "#/components/schemas/MirrorTopic"}}
+        obstacles: {type: array, items: {type: string}, description: "What a promotion waits for."}
+        retriable: {type: boolean, description: Whether the obstacles may pass without a command on this cluster.}
+        notCopied: {type: array, items: {type: string}}
+        clampedGroups: {type: array, items: {type: string}}
+
+    MirrorVerification:
+      type: object
+      required: [id, state, offsetsDone, offsetsTotal, records, detail]
+      properties:
+        id: {type: string}
+        state: {type: string, enum: [running, equal, different, failed]}
+        offsetsDone: {type: integer, format: int64}
+        offsetsTotal: {type: integer, format: int64}
+        records: {type: integer, format: int64, description: Those that were compared on both sides.}
+        detail: {type: string, nullable: true, description: "The first difference, or why it failed."}

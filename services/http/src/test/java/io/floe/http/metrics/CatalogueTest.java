@@ -77,7 +77,7 @@ class CatalogueTest {
           Scrape scrape = Scrape.of(cluster);
           // This cluster has no TLS, and no object store: TieringRoutesTest has those metrics.
           assertThat(Metric.values())
-              .filteredOn(metric -> !Scrape.needsObjectStore(metric))
+              .filteredOn(metric -> !Scrape.needsObjectStore(metric) && !Scrape.needsMirror(metric))
               .filteredOn(metric -> !scrape.has(metric))
               .containsExactly(Metric.CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS);
         });

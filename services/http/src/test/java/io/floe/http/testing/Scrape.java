@@ -77,6 +77,10 @@ public record Scrape(List<Sample> all) {
     return metric.name().matches("(TIERING|RESTORE_POINT)_.*");
   }
 
+  public static boolean needsMirror(Metric metric) {
+    return metric.labels().contains("mirror");
+  }
+
   public boolean has(Metric metric, String... labels) {
     return !samples(metric, labels).isEmpty();
   }

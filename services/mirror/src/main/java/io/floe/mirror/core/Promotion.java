@@ -71,6 +71,12 @@ public final class Promotion {
     return obstacles.isEmpty() ? host.commit(version, quiet) : obstacles;
   }
 
+  /// The obstacles that one observation shows.
+  public static List<String> preview(Host host) {
+    Observation seen = host.observe();
+    return since(seen, seen);
+  }
+
   private static List<String> inUse(Observation seen) {
     List<String> obstacles = new ArrayList<>(seen.obstacles());
     for (Partition each : seen.partitions()) {

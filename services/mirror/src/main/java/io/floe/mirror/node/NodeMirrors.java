@@ -169,7 +169,8 @@ final class NodeMirrors implements Mirrors {
   }
 
   @Override
-  public CompletionStage<Cutover> promote(Caller caller, String name, List<String> topics) {
+  public CompletionStage<Cutover> promote(
+      Caller caller, String name, List<String> topics, boolean validateOnly) {
     return async(
         () -> {
           Mirror mirror = cluster.mirror(name);
@@ -184,7 +185,7 @@ final class NodeMirrors implements Mirrors {
                 false, List.of(), StatusView.bounded(obstacles), false, List.of(), List.of());
           }
           try (Source source = Source.open(config.profiles(), mirror.spec())) {
-            return attempt(mirror, topics, source);
+            return attempt(mirror, topics, source, validateOnly);
           } catch (MirrorException e) {
             if (e.reason() != Reason.SOURCE_UNUSABLE) {
               throw e;
@@ -195,18 +196,19 @@ final class NodeMirrors implements Mirrors {
         });
   }
 
-  private Cutover attempt(Mirror mirror, List<String> topics, Source source) {
+  private Cutover attempt(Mirror mirror, List<String> topics, Source source, boolean validateOnly) {
     TopicCopier copier = new TopicCopier(cluster, config.replicationFactor());
-    if (!cluster.metadata().mirrors().isFinished(mirror.name())) {
+    if (!validateOnly && !cluster.metadata().mirrors().isFinished(mirror.name())) {
       // The last promotion ends the mirror, so it must have every topic by then.
       var _ = copier.copy(cluster.metadata(), mirror, source);
     }
     List<MirrorTopic> selected = select(mirror.name(), topics);
     Promoter promoter = new Promoter(cluster, source, mirror.name(), selected, copier);
-    List<String> obstacles = Promotion.attempt(promoter, MirrorRules.SAFE);
+    List<String> obstacles =
+        validateOnly ? Promotion.preview(promoter) : Promotion.attempt(promoter, MirrorRules.SAFE);
     StatusView view = view(mirror.name());
     return new Cutover(
-        obstacles.isEmpty(),
+        obstacles.isEmpty() && !validateOnly,
         selected.stream()
             .map(
                 topic ->
@@ -245,7 +247,7 @@ final class NodeMirrors implements Mirrors {
 
   @Override
   public CompletionStage<MirrorVerification> startVerification(
-      Caller caller, String name, List<String> topics) {
+      Caller caller, String name, List<String> topics, boolean validateOnly) {
     return async(
         () -> {
           List<MirrorTopic> selected = select(name, topics);
@@ -271,8 +273,10 @@ final class NodeMirrors implements Mirrors {
                     config.syncInterval(),
                     cluster.mirror(name),
                     selected);
-            runs.put(nextRun++, run);
-            threads.execute(run);
+            if (!validateOnly) {
+              runs.put(nextRun++, run);
+              threads.execute(run);
+            }
             return run.report();
           }
         });

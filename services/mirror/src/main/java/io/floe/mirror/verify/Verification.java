@@ -88,8 +88,7 @@ public final class Verification implements Runnable {
     Outcome ended =
         Objects.requireNonNullElse(outcome, new Outcome(MirrorVerification.RUNNING, null));
     return new MirrorVerification(
-        cluster.node().log().nodeId().value(),
-        number,
+        cluster.node().log().nodeId().value() + "-" + number,
         ended.state(),
         offsetsDone,
         offsetsTotal,

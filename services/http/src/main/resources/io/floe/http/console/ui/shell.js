@@ -23,6 +23,7 @@ export const SECTIONS = /** @type {const} */ ([
   ['schemas', 'Schemas', 'document', null],
   ['groups', 'Groups', 'groups', null],
   ['transactions', 'Transactions', 'transactions', null],
+  ['mirrors', 'Mirrors', 'copy', 'describe'],
   ['users', 'Users', 'user', 'describe'],
   ['acls', 'ACLs', 'shield', 'describe'],
   ['quotas', 'Quotas', 'gauge', 'describe_configs'],

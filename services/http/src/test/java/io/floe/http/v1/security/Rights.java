@@ -30,6 +30,17 @@ final class Rights {
       POST   tiering/verification?dryRun | ALTER CLUSTER
       DELETE tiering/pins/{cluster}?dryRun | superuser
       PUT    tiering/retired/{cluster}?dryRun | superuser
+      GET    mirrors | DESCRIBE CLUSTER
+      POST   mirrors?dryRun | superuser | {'name': '/', 'source': 'none', 'topics': 't'}
+      GET    mirrors/{mirror} | DESCRIBE CLUSTER
+      PATCH  mirrors/{mirror}?dryRun | superuser | {}
+      DELETE mirrors/{mirror}?dryRun | superuser
+      POST   mirrors/{mirror}/pause?dryRun | superuser
+      POST   mirrors/{mirror}/resume?dryRun | superuser
+      POST   mirrors/{mirror}/promote?dryRun | superuser
+      POST   mirrors/{mirror}/failover?dryRun | superuser
+      POST   mirrors/{mirror}/verifications?dryRun | superuser
+      GET    mirrors/{mirror}/verifications/{run} | superuser
       GET    losses?lostNodes=1 | DESCRIBE CLUSTER
       GET    nodes | DESCRIBE CLUSTER
       GET    nodes/{node} | DESCRIBE CLUSTER
