@@ -215,21 +215,28 @@ ensure_kafka_clients() {
 # and unpacks PostgreSQL, if that is allowed. Without them their tests are skipped.
 ensure_applications() {
   [[ ${FLOE_NO_INSTALL:-0} != 1 ]] || return 0
-  local name pom home log=$WORK_DIR/install.log
-  for name in flink debezium mirror-maker; do
-    pom=$CHECKOUT/multi-jvm-tests/src/test/applications/$name/pom.xml
-    home=$WORK_DIR/applications/$name
-    ! cmp -s "$pom" "$home/pom.xml" || continue
-    printf 'floe: resolving %s in %s (FLOE_NO_INSTALL=1 forbids it) …\n' "$name" "$home" >&2
-    rm -rf -- "$home"
-    if run_maven -f "$pom" dependency:copy-dependencies -DincludeScope=runtime \
-      "-DoutputDirectory=$home" >"$log" 2>&1 </dev/null 9>&-; then
-      cp -- "$pom" "$home/"
-    else
-      printf 'floe: %s was not resolved; see %s\n' "$name" "$log" >&2
-    fi
+  local name
+  for name in flink debezium mirror-maker kafka-3; do
+    ensure_application "$name"
   done
   ensure_postgresql
+}
+
+# Resolves the jars of application $1, unless they are there.
+ensure_application() {
+  local pom=$CHECKOUT/multi-jvm-tests/src/test/applications/$1/pom.xml
+  local home=$WORK_DIR/applications/$1 log=$WORK_DIR/install.log
+  if [[ ${FLOE_NO_INSTALL:-0} == 1 ]] || cmp -s "$pom" "$home/pom.xml"; then
+    return 0
+  fi
+  printf 'floe: resolving %s in %s (FLOE_NO_INSTALL=1 forbids it) …\n' "$1" "$home" >&2
+  rm -rf -- "$home"
+  if run_maven -f "$pom" dependency:copy-dependencies -DincludeScope=runtime \
+    "-DoutputDirectory=$home" >"$log" 2>&1 </dev/null 9>&-; then
+    cp -- "$pom" "$home/"
+  else
+    printf 'floe: %s was not resolved; see %s\n' "$1" "$log" >&2
+  fi
 }
 
 # Unpacks the distribution's PostgreSQL server into target/postgresql, if apt is there and the

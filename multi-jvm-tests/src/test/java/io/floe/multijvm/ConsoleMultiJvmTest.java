@@ -132,6 +132,53 @@ final class ConsoleMultiJvmTest {
   }
 
   @Test
+  void showsAMirrorsLagAndItsSourcesTextAsText() throws Exception {
+    String here = CONSOLE.cluster().bootstrap(1);
+    Nodes source = new Nodes();
+    source.open("ConsoleMultiJvmTest-source");
+    try {
+      source.start(directory.resolve("source"));
+      String there = source.bootstrap();
+      Commands.floe("", "topic", "create", "copied", "--config", "preallocate=true", "-b", there)
+          .ok();
+      for (int batch = 0; batch < 3; batch++) {
+        Commands.floe("x".repeat(500_000), "produce", "copied", "-b", there).ok();
+      }
+      CONSOLE.open("mirrors");
+      browser.awaitText("main", "No mirrors");
+      Commands.floe(
+              "",
+              "mirror",
+              "create",
+              "old",
+              "--source",
+              there,
+              "--topics",
+              "copied|<img src=x>",
+              "--rate",
+              "1KiB",
+              "-b",
+              here)
+          .ok();
+
+      browser.awaitColumn("Mirrors", "Lag", List.of("2"));
+      browser.click("old");
+      browser.awaitText("main", "Mirroring", "copied|<img src=x>", "preallocate=true");
+      assertThat(browser.script("return document.querySelector('main img')")).isNull();
+      browser.screenshot(Path.of("target/console-mirror.png"));
+      Commands.floe("", "mirror", "alter", "old", "--rate", "0", "-b", here).ok();
+      browser.awaitColumn("Topics", "Lag", List.of("0"));
+
+      CONSOLE.open("mirrors");
+      Commands.floe("", "mirror", "failover", "old", "--accept-loss", "-b", here).ok();
+      browser.awaitColumn("Mirrors", "State", List.of("Promoted"));
+      Commands.floe("", "mirror", "delete", "old", "-b", here).ok();
+    } finally {
+      source.close(false);
+    }
+  }
+
+  @Test
   void showsSchemasAsTextAndDecodesAndSearchesRecords() throws Exception {
     String subject = "<img src=x>/encoded";
     String schema =

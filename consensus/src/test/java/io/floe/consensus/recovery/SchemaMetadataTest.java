@@ -138,7 +138,7 @@ final class SchemaMetadataTest {
         .contains("CONFLICT");
   }
 
-  private static RecoveryPlan recover(MetadataState state) throws RecoveryRefused {
+  static RecoveryPlan recover(MetadataState state) throws RecoveryRefused {
     ReplicaId store = RecoveryPlannerTest.store(1);
     List<MemberId> voters =
         Stream.of(1, 2, 3)

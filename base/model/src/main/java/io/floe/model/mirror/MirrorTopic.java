@@ -19,6 +19,8 @@ public record MirrorTopic(
     String reason,
     long completeMillis) {
 
+  public static final UUID NO_ID = new UUID(0, 0);
+
   /// The order is stored.
   public enum Status {
     MIRRORING,
@@ -33,6 +35,12 @@ public record MirrorTopic(
 
   public boolean isMirrored() {
     return status != Status.PROMOTED;
+  }
+
+  /// Whether a topic of the same name at the source is the one that was copied. A source without
+  /// topic ids may get them by an upgrade.
+  public boolean isCopyOf(UUID idAtSource) {
+    return sourceId.equals(NO_ID) || sourceId.equals(idAtSource);
   }
 
   public boolean hasFailed() {

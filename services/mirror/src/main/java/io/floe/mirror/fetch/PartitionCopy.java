@@ -30,6 +30,7 @@ final class PartitionCopy implements MirrorCore.Host {
   final PartitionLog log;
   final TopicPartition name;
   final Uuid sourceId;
+  final MirrorTopic topic;
   final MirrorCore core = new MirrorCore(this, MirrorRules.SAFE);
 
   private final Fetcher fetcher;
@@ -60,6 +61,7 @@ final class PartitionCopy implements MirrorCore.Host {
 
   PartitionCopy(PartitionLog log, MirrorTopic topic, Fetcher fetcher) {
     this.log = log;
+    this.topic = topic;
     this.fetcher = fetcher;
     name = new TopicPartition(topic.name(), log.id().index());
     sourceId =

@@ -1,11 +1,13 @@
 package io.floe.mirror.fetch;
 
+import io.floe.model.mirror.MirrorTopic;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -15,7 +17,6 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
 import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
-import org.jspecify.annotations.Nullable;
 
 /// One connection to a source: it follows the source's metadata, and gives each partition to the
 /// [SourceBroker] that leads it there. A partition of another cluster, or of another topic with the
@@ -113,10 +114,11 @@ final class SourceLeaders implements AutoCloseable {
       return;
     }
     shared.client().brokersAre(metadata.brokers());
-    Map<String, Uuid> ids = new HashMap<>();
+    Map<String, UUID> ids = new HashMap<>();
     Map<TopicPartition, PartitionMetadata> partitions = new HashMap<>();
     for (TopicMetadata topic : metadata.topicMetadata()) {
-      ids.put(topic.topic(), topic.topicId());
+      Uuid id = topic.topicId();
+      ids.put(topic.topic(), new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits()));
       topic.partitionMetadata().forEach(each -> partitions.put(each.topicPartition, each));
     }
     isStale = false;
@@ -124,7 +126,8 @@ final class SourceLeaders implements AutoCloseable {
       PartitionMetadata found = partitions.get(copy.name);
       Node leader =
           found == null ? null : found.leaderId.map(metadata.brokersById()::get).orElse(null);
-      if (found == null || !isSameTopic(copy.sourceId, ids.get(copy.name.topic()))) {
+      if (found == null
+          || !copy.topic.isCopyOf(ids.getOrDefault(copy.name.topic(), MirrorTopic.NO_ID))) {
         isStale = true;
         copy.lostLeader("the source does not show this topic to its user");
       } else if (leader == null) {
@@ -137,11 +140,6 @@ final class SourceLeaders implements AutoCloseable {
     }
     countBrokers(
         (int) brokers.values().stream().filter(broker -> !broker.copies.isEmpty()).count());
-  }
-
-  /// A source that has no topic ids yet may get them by an upgrade.
-  private static boolean isSameTopic(Uuid pinned, @Nullable Uuid found) {
-    return pinned.equals(Uuid.ZERO_UUID) || pinned.equals(found);
   }
 
   private SourceBroker broker(Node node) {

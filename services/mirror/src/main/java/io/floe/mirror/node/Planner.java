@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -113,7 +112,7 @@ final class Planner {
       warnings.add(
           "no group has offsets in these topics; the source hides groups on which its user lacks Describe");
     }
-    if (topics.stream().anyMatch(topic -> topic.id().equals(new UUID(0, 0)))) {
+    if (topics.stream().anyMatch(topic -> topic.id().equals(MirrorTopic.NO_ID))) {
       warnings.add(
           "the source has no topic ids, so a topic that is deleted and created again may go unnoticed");
     }

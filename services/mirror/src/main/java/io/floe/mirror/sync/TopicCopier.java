@@ -33,8 +33,6 @@ public final class TopicCopier {
   /// A broker with stale metadata must not fail a topic.
   private static final int PASSES_TO_FAIL = 3;
 
-  private static final UUID NO_ID = new UUID(0, 0);
-
   private final LocalCluster cluster;
   private final int replicationFactor;
   private Map<TopicId, Integer> strikes = Map.of();
@@ -55,7 +53,7 @@ public final class TopicCopier {
   }
 
   public static boolean isSameTopic(MirrorTopic topic, Source.@Nullable Topic found) {
-    return found != null && (topic.sourceId().equals(NO_ID) || topic.sourceId().equals(found.id()));
+    return found != null && topic.isCopyOf(found.id());
   }
 
   /// Why a name of the source cannot be created here, or null.

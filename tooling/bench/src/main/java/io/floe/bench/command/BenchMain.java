@@ -16,6 +16,7 @@ import io.floe.bench.node.GroupBenchmark;
 import io.floe.bench.node.LinksBenchmark;
 import io.floe.bench.node.MetadataBenchmark;
 import io.floe.bench.node.MetricsBenchmark;
+import io.floe.bench.node.MirrorBenchmark;
 import io.floe.bench.node.PartitionsBenchmark;
 import io.floe.bench.node.QueueBenchmark;
 import io.floe.bench.node.SchemaBenchmark;
@@ -90,6 +91,7 @@ public final class BenchMain implements Runnable {
             .addSubcommand(new Transactions())
             .addSubcommand(new Queues())
             .addSubcommand(new Schemas())
+            .addSubcommand(new Mirror())
             .addSubcommand(new Compaction())
             .addSubcommand(new Failover())
             .addSubcommand(new Streams())
@@ -282,6 +284,16 @@ public final class BenchMain implements Runnable {
   static final class Schemas extends Subcommand {
     Schemas() {
       super("schemas", SchemaBenchmark::run);
+    }
+  }
+
+  @Command(
+      name = "mirror",
+      mixinStandardHelpOptions = true,
+      description = "Copying from Kafka to three nodes: a mirror and MirrorMaker 2.")
+  static final class Mirror extends Subcommand {
+    Mirror() {
+      super("mirror", MirrorBenchmark::run);
     }
   }
 

@@ -9,6 +9,8 @@ import io.floe.simulation.cluster.ClusterSimulation;
 import io.floe.simulation.cluster.bug.ClusterBug;
 import io.floe.simulation.cluster.bug.CompactionBug;
 import io.floe.simulation.cluster.compaction.CompactionCase;
+import io.floe.simulation.mirror.MirrorBug;
+import io.floe.simulation.mirror.MirrorSimulation;
 import io.floe.simulation.raft.RaftBug;
 import io.floe.simulation.raft.RaftFault;
 import io.floe.simulation.raft.RaftSimulation;
@@ -41,8 +43,8 @@ import org.jspecify.annotations.Nullable;
 /// prints what they went through; a hundred or more must have gone through everything. Many seeds
 /// run on all processors, and the first of them that broke a promise is the one told of. `--raft`
 /// runs the metadata group instead of a partition, `--cluster` the data plane of a whole cluster.
-/// `--scale` is [ScaleCommand], `--tiering` is [TieringSeeds], and `--share` runs a
-/// [ShareSimulation].
+/// `--scale` is [ScaleCommand], `--tiering` is [TieringSeeds], `--share` runs a [ShareSimulation],
+/// and `--mirror` a [MirrorSimulation].
 ///
 /// Options: `--steps N` (default 3000; 12000 with `--compaction`) before the calm, `--crash-at N`
 /// (of a partition only), `--bug NAME` (see [PlantedBug], [RaftBug], [ClusterBug],
@@ -54,6 +56,7 @@ import org.jspecify.annotations.Nullable;
 /// bugs are [CompactionBug]), `--crash-signals` (of `--raft` or `--cluster`), `--quiet`.
 public final class SimulationCommand {
   private static final String SHARE_OPTIONS = "--share (--seed N | --seeds A..B) [--bug NAME]";
+  private static final String MIRROR_OPTIONS = "--mirror (--seed N | --seeds A..B) [--bug NAME]";
   private static final String USAGE =
       "usage: [--raft | --cluster] --seed N | --seeds A..B [--steps N] [--crash-at N] [--bug NAME]"
           + " [--trace FILE] [--quiet]"
@@ -65,7 +68,9 @@ public final class SimulationCommand {
           + "\n       "
           + TieringSeeds.OPTIONS
           + "\n       "
-          + SHARE_OPTIONS;
+          + SHARE_OPTIONS
+          + "\n       "
+          + MIRROR_OPTIONS;
 
   /// So many seeds must have gone through everything.
   private static final int SEEDS_OF_A_SET = 100;
@@ -112,9 +117,12 @@ public final class SimulationCommand {
       return TieringSeeds.run(args, out);
     }
     if (Arrays.asList(args).contains("--share")) {
-      String line =
-          String.join(" ", Arrays.stream(args).filter(each -> !each.equals("--share")).toList());
-      return SeedRange.run(line, SHARE_OPTIONS, ShareBug.NONE, ShareSimulation::run, out);
+      return SeedRange.run(
+          without("--share", args), SHARE_OPTIONS, ShareBug.NONE, ShareSimulation::run, out);
+    }
+    if (Arrays.asList(args).contains("--mirror")) {
+      return SeedRange.run(
+          without("--mirror", args), MIRROR_OPTIONS, MirrorBug.NONE, MirrorSimulation::run, out);
     }
     SimulationCommand command = new SimulationCommand(out);
     try {
@@ -125,6 +133,10 @@ public final class SimulationCommand {
       return 2;
     }
     return command.run();
+  }
+
+  private static String without(String option, String[] args) {
+    return String.join(" ", Arrays.stream(args).filter(each -> !each.equals(option)).toList());
   }
 
   private void parse(String[] args) {
