@@ -97,6 +97,7 @@ final class MirroredReadersMultiJvmTest {
                     "group",
                     "alter",
                     "workers",
+                    "-c",
                     "share.auto.offset.reset=earliest",
                     "-b",
                     nodes.bootstrap())
