@@ -222,6 +222,36 @@ groups:
           summary: "Tiered storage is behind ({{ $labels.kind }}), so disks fill and a restore would lose more."
           runbook: docs/operating/alerts.md#floetieringbehind
 
+      - alert: FloeMirrorFailed
+        expr: |
+          cluster:floe_doctor_findings:max{kind="MIRROR_FAILED"} > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A mirror has stopped copying a topic."
+          runbook: docs/operating/alerts.md#floemirrorfailed
+
+      - alert: FloeMirrorBehind
+        expr: |
+          cluster:floe_doctor_findings:max{kind=~"MIRROR_BEHIND|MIRROR_SYNC_FAILING"} > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A mirror does not keep up with its source ({{ $labels.kind }})."
+          runbook: docs/operating/alerts.md#floemirrorbehind
+
+      - alert: FloeMirrorSourceWritten
+        expr: |
+          cluster:floe_doctor_findings:max{kind="MIRROR_SOURCE_WRITTEN"} > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A promoted topic was written at the source of its mirror."
+          runbook: docs/operating/alerts.md#floemirrorsourcewritten
+
       - alert: FloeCertificateExpiring
         expr: |
           min without (name) (floe_certificate_expiry_timestamp_seconds) - time() < 14 * 24 * 3600

@@ -367,6 +367,28 @@ tests:
         exp_samples:
           - {labels: '{alertname="FloeQueueStalled", cluster="a", group="g", topic="t"}', value: 1}
 
+  - name: a mirror fails a topic and falls behind, and its source is written
+    interval: 1m
+    input_series:
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n1"}'
+        values: 1x30
+      - series: 'floe_doctor_findings{job="floe", cluster="a", instance="n1", kind="MIRROR_FAILED", severity="ERROR"}'
+        values: 1x4 stale
+      - series: 'floe_doctor_findings{job="floe", cluster="a", instance="n1", kind="MIRROR_BEHIND", severity="WARN"}'
+        values: 1x15
+      - series: 'floe_doctor_findings{job="floe", cluster="a", instance="n1", kind="MIRROR_SOURCE_WRITTEN", severity="WARN"}'
+        values: _x8 1x8
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="FloeMirrorFailed", cluster="a", kind="MIRROR_FAILED"}', value: 1}
+      - expr: *firing
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{alertname="FloeMirrorBehind", cluster="a", kind="MIRROR_BEHIND"}', value: 1}
+          - {labels: '{alertname="FloeMirrorSourceWritten", cluster="a", kind="MIRROR_SOURCE_WRITTEN"}', value: 1}
+
   - name: disks that are full in 5 and in 8 hours
     interval: 1m
     input_series:

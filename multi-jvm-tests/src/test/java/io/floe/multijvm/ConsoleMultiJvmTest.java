@@ -165,7 +165,7 @@ final class ConsoleMultiJvmTest {
       browser.click("old");
       browser.awaitText("main", "Mirroring", "copied|<img src=x>", "preallocate=true");
       assertThat(browser.script("return document.querySelector('main img')")).isNull();
-      browser.saveScreenshot(Path.of("target/console-mirror.png"));
+
       Commands.floe("", "mirror", "alter", "old", "--rate", "0", "-b", here).ok();
       browser.awaitColumn("Topics", "Lag", List.of("0"));
 

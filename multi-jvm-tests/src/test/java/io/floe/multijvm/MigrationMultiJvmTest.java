@@ -42,7 +42,7 @@ final class MigrationMultiJvmTest {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
   @RegisterExtension final ClusterFixture fixture = new ClusterFixture();
-  @RegisterExtension final Nodes primary = new Nodes();
+  @RegisterExtension final Nodes primary = new Nodes(".primary");
 
   private final List<Future<RecordMetadata>> acks = new ArrayList<>();
   private final Map<String, Long> sent = new HashMap<>();
@@ -122,7 +122,7 @@ final class MigrationMultiJvmTest {
   }
 
   @Test
-  void aStandbyTakesOverFromALostCluster() throws Exception {
+  void aStandbyTakesOverFromALostClusterAndHandsBack() throws Exception {
     String standby = formFloe();
     NodeProcess lost = primary.start(fixture.directory().resolve("primary"));
     floe(primary.bootstrap(), "topic create " + WORDS + " --partitions 3").ok();
@@ -143,6 +143,18 @@ final class MigrationMultiJvmTest {
     }
     audit(standby, 3 * PROGRESS);
     assertThat(audited).hasSize(3 * PROGRESS).doesNotHaveDuplicates();
+
+    primary.start(fixture.directory().resolve("primary"));
+    String back = primary.bootstrap();
+    floe(standby, "mirror delete primary").ok();
+    floe(back, "topic delete " + WORDS).ok();
+    floe(back, "mirror create back --topics .* --source " + standby).ok();
+    try (var words = SourceKafka.producer(standby)) {
+      IntStream.range(0, PROGRESS).forEach(_ -> send(words));
+    }
+    floe(back, "mirror promote back").ok();
+    audit(back, 4 * PROGRESS);
+    assertThat(audited).hasSize(4 * PROGRESS).doesNotHaveDuplicates();
   }
 
   private static void awaitInSync(SourceKafka kafka) throws Exception {

@@ -40,11 +40,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Follows `docs/guides/from-kafka.md` with a Kafka broker, MirrorMaker 2 and three nodes.
+/// Follows `docs/guides/mirror-maker.md` with a Kafka broker, MirrorMaker 2 and three nodes.
 @Tag("full")
 final class MirrorMakerMultiJvmTest {
   private static final Path GUIDE =
-      Path.of(System.getProperty("floe.root"), "docs/guides/from-kafka.md");
+      Path.of(System.getProperty("floe.root"), "docs/guides/mirror-maker.md");
   private static final TopicPartition ORDERS_0 = new TopicPartition("orders", 0);
   private static final TopicPartition ORDERS_1 = new TopicPartition("orders", 1);
   private static final int RECORDS = 100;
@@ -101,6 +101,56 @@ final class MirrorMakerMultiJvmTest {
       }
     }
     assertThat(cluster.deaths()).isNull();
+  }
+
+  @Test
+  void copiesRecordsAndGroupsBackToKafka() throws Exception {
+    Path jars = Applications.jars("mirror-maker");
+    TestCluster cluster = fixture.onLoopback(ClusterOptions.of(1));
+    try (KafkaProgram _ = KafkaProgram.broker(fixture.directory(), kafkaAddress)) {
+      cluster.form(1);
+      floeAddress = cluster.kafka(1);
+      String back =
+          fromGuide("```properties\n(.*?)```")
+              .replace("kafka->floe", "floe->kafka")
+              .replace("floe.plugin", "kafka.plugin")
+              .replace("floe.offset", "kafka.offset")
+              .replace("kafka.consumer", "floe.consumer")
+              .replace(
+                  "properties.exclude = ",
+                  "properties.exclude = " + fromGuide("Add `(.*?)` to") + ", ")
+              .replace("replication.factor = 3", "replication.factor = 1")
+              .replace("kafka-1:9092", kafkaAddress)
+              .replace("floe-1:9092", floeAddress);
+      // The broker is alone.
+      for (String topics :
+          List.of(
+              "checkpoints.topic",
+              "offset-syncs.topic",
+              "heartbeats.topic",
+              "offset.storage",
+              "status.storage",
+              "config.storage")) {
+        back += topics + ".replication.factor = 1\n";
+      }
+      try (Admin kafka = Admin.create(Map.of("bootstrap.servers", kafkaAddress));
+          Admin floe = Admin.create(Map.of("bootstrap.servers", floeAddress))) {
+        Map<String, String> configs = Map.of("floe.durability", "synced", "retention.ms", "-1");
+        floe.createTopics(List.of(new NewTopic("orders", 2, (short) 1).configs(configs)))
+            .all()
+            .get();
+        produce(floeAddress, ORDERS_0, 0, RECORDS);
+        produce(floeAddress, ORDERS_1, 0, RECORDS);
+        commit(floe, "billing", RECORDS, RECORDS);
+        eventually(() -> assertThat(kafka.describeCluster().nodes().get()).hasSize(1));
+        try (KafkaProgram _ = KafkaProgram.mirrorMaker(jars, fixture.directory(), back)) {
+          eventually(
+              () -> assertThat(offsets(kafka, "billing")).isEqualTo(offsets(floe, "billing")));
+          assertSameRecords(ORDERS_0, RECORDS);
+          assertSameRecords(ORDERS_1, RECORDS);
+        }
+      }
+    }
   }
 
   private static String fromGuide(String regex) throws IOException {

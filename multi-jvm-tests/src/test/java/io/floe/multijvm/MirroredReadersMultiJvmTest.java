@@ -33,7 +33,7 @@ final class MirroredReadersMultiJvmTest {
   private static final int RUN = 150;
   private static final Path INSTALLED = Launcher.home().resolve("target/kafka-clients");
 
-  @RegisterExtension final Nodes source = new Nodes();
+  @RegisterExtension final Nodes source = new Nodes(".source");
   @RegisterExtension final Nodes nodes = new Nodes();
   @TempDir Path directory;
 

@@ -26,12 +26,24 @@ final class Nodes implements BeforeEachCallback, AfterEachCallback {
   private final int clusterPort = FreePorts.next();
   private Path logs = Path.of("target");
 
+  private final String suffix;
+
+  Nodes() {
+    this("");
+  }
+
+  /// @param suffix of the logs' directory, for a test with a second cluster
+  Nodes(String suffix) {
+    this.suffix = suffix;
+  }
+
   @Override
   public void beforeEach(ExtensionContext context) throws IOException {
     open(
         context.getRequiredTestClass().getSimpleName()
             + "."
-            + context.getRequiredTestMethod().getName());
+            + context.getRequiredTestMethod().getName()
+            + suffix);
   }
 
   /// Prepares an empty directory of this name for the nodes' logs.

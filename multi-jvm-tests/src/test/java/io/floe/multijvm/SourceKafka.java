@@ -84,6 +84,7 @@ final class SourceKafka implements AutoCloseable {
           controller.quorum.voters=%d@%s
           listeners=%s
           controller.listener.names=CONTROLLER
+          listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SASL_SSL:SASL_SSL
           log.dirs=%s
           default.replication.factor=%7$d
           offsets.topic.replication.factor=%7$d

@@ -19,6 +19,7 @@ public final class RecordRelease {
   static final String THREE_STOPPED = "three-nodes-stopped.zip";
   static final String THREE_KILLED = "three-nodes-killed.zip";
   static final String TIERED_NODE = "tiered-node.zip";
+  static final String MIRROR_NODES = "mirror-nodes.zip";
   static final String EMBEDDED_CLOSED = "embedded-log-closed.zip";
   static final String EMBEDDED_UNCLOSED = "embedded-log-unclosed.zip";
   static final String JOURNAL = "journal.zip";
@@ -98,6 +99,9 @@ public final class RecordRelease {
         (scratch, file) -> ClusterFixtureWriter.write(scratch, 3, Ending.KILLED, file));
     if (FeatureLevels.highest() >= 7) {
       record(TIERED_NODE, ClusterFixtureWriter::writeTiered);
+    }
+    if (FeatureLevels.highest() >= 10) {
+      record(MIRROR_NODES, MirrorFixture::write);
     }
   }
 

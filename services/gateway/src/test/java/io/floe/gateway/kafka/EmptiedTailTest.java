@@ -101,6 +101,21 @@ final class EmptiedTailTest {
   }
 
   @Test
+  void kafkaGoGetsNoTwoEmptyBatchesInARow() throws IOException {
+    for (int run = 0; run < 2; run++) {
+      partition.load(new BatchBuilder(Compression.NONE, 100).begin(0).buildEmpty(1));
+      partition.load(new BatchBuilder(Compression.NONE, 100).begin(0).buildEmpty(1));
+      if (run == 0) {
+        appendRecord();
+      }
+    }
+
+    assertThat(fetch(10, 0)).isEqualTo("1 in 0-0; 0 in 7-7; 1 in 8-8; 0 in 10-10");
+    assertThat(fetch(10, 1)).isEqualTo("0 in 7-7; 1 in 8-8; 0 in 10-10");
+    assertThat(fetch(11, 6)).isEqualTo("0 in 6-6; 0 in 7-7; 1 in 8-8; 0 in 9-9; 0 in 10-10");
+  }
+
+  @Test
   void aGapAtTheEndHasTheLastOffsetToo() throws IOException {
     seal(6);
     partition.endAt(100);

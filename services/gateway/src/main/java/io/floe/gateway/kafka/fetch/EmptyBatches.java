@@ -5,9 +5,12 @@ import io.floe.gateway.kafka.session.FetchPart;
 import io.floe.model.batch.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.record.internal.BaseRecords;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps one fetch of an old version from returning only the empty batches that compaction or a
 /// mirror leaves.
@@ -15,6 +18,9 @@ import java.util.Map;
 /// After such a response kafka-go, whose reader sends at most version 10, starts again at offset 1.
 /// These fetches therefore continue after the empty batches. At an emptied tail, those that get no
 /// [LastOffset] get nothing and wait.
+///
+/// kafka-go also takes the header after two empty batches for a record. A response of its version
+/// therefore has only the last batch of such a run.
 ///
 /// Thread-safety: that of its [FetchReader].
 final class EmptyBatches {
@@ -66,6 +72,37 @@ final class EmptyBatches {
         .toList();
   }
 
+  /// The batches without each empty one that another follows; null if there is no such batch.
+  static @Nullable BaseRecords withoutRuns(ByteBuffer batches) {
+    List<ByteBuffer> kept = new ArrayList<>();
+    int keptFrom = batches.position();
+    int omittedBytes = 0;
+    for (int at = keptFrom; batches.limit() - at >= 2 * BatchHeader.SIZE_BYTES; ) {
+      int next = at + BatchHeader.SIZE_BYTES;
+      if (isEmpty(batches, at) && isEmpty(batches, next)) {
+        if (keptFrom < at) {
+          kept.add(batches.slice(keptFrom, at - keptFrom));
+        }
+        keptFrom = next;
+        omittedBytes += BatchHeader.SIZE_BYTES;
+      }
+      // Bytes from a file are unchecked. The client reports a damaged size.
+      at +=
+          Math.clamp(
+              BatchHeader.sizeBytes(batches, at), BatchHeader.SIZE_BYTES, batches.limit() - at);
+    }
+    if (omittedBytes == 0) {
+      return null;
+    }
+    kept.add(batches.slice(keptFrom, batches.limit() - keptFrom));
+    return new BufferRecords(kept.toArray(ByteBuffer[]::new), batches.remaining() - omittedBytes);
+  }
+
+  private static boolean isEmpty(ByteBuffer batches, int at) {
+    return BatchHeader.sizeBytes(batches, at) == BatchHeader.SIZE_BYTES
+        && BatchHeader.recordCount(batches, at) == 0;
+  }
+
   private static boolean areEmpty(LogRead.Batches batches) {
     int sizeBytes = batches.slice().sizeBytes();
     if (sizeBytes % BatchHeader.SIZE_BYTES != 0) {
@@ -74,8 +111,7 @@ final class EmptyBatches {
     try {
       ByteBuffer bytes = batches.slice().asBuffer();
       for (int at = bytes.position(); at < bytes.limit(); at += BatchHeader.SIZE_BYTES) {
-        if (BatchHeader.sizeBytes(bytes, at) != BatchHeader.SIZE_BYTES
-            || BatchHeader.recordCount(bytes, at) != 0) {
+        if (!isEmpty(bytes, at)) {
           return false;
         }
       }

@@ -188,10 +188,14 @@ final class FetchResponseBuilder implements AutoCloseable {
     slices.add(slice);
     log.countDelivered(slice.sizeBytes());
     try {
-      BaseRecords completed =
-          isAtSealedEnd ? LastOffset.replacingEmptyTail(call.version(), slice.asBuffer()) : null;
-      if (completed != null) {
-        return completed;
+      BaseRecords adapted = null;
+      if (isAtSealedEnd) {
+        adapted = LastOffset.replacingEmptyTail(call.version(), slice.asBuffer());
+      } else if (call.version() == LastOffset.KAFKA_GO_VERSION) {
+        adapted = EmptyBatches.withoutRuns(slice.asBuffer());
+      }
+      if (adapted != null) {
+        return adapted;
       }
       if (slice.sizeBytes() <= GATHER_BYTES_MAX) {
         return MemoryRecords.readableRecords(slice.asBuffer());

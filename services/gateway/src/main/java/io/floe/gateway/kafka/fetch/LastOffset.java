@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// See ADR 47.
 final class LastOffset {
   /// kafka-go sends this version, and mistakes both kinds of batch.
-  private static final short KAFKA_GO_VERSION = 10;
+  static final short KAFKA_GO_VERSION = 10;
 
   private LastOffset() {}
 

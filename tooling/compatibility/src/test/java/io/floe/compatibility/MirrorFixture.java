@@ -1,0 +1,176 @@
+package io.floe.compatibility;
+
+import static io.floe.compatibility.Fixture.line;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/// A node with a mirror, and the node that is its source. The mirror is stored paused, so that
+/// nothing connects to the address that the source had when it was recorded.
+///
+/// Its contents are `start`, `record` and `commit` lines of [ClusterContents], and `state TOPIC
+/// STATE`.
+final class MirrorFixture implements AutoCloseable {
+  static final String MIRROR = "old";
+  static final String GROUP = "billing";
+  static final String MIRRORED = "mirrored";
+  static final String GRANT = "User:app";
+  private static final String FAILED = "failed";
+  private static final String PROMOTED = "promoted";
+  private static final String FAILED_OVER = "failed-over";
+
+  private final FloeProcess source;
+  private final FloeProcess standby;
+
+  MirrorFixture(Path directory) throws IOException {
+    source = start(directory.resolve("source"));
+    standby = start(directory.resolve("standby"));
+  }
+
+  private static FloeProcess start(Path directory) throws IOException {
+    List<String> start = new ArrayList<>(List.of("start", "--data-dir", directory.toString()));
+    for (String listener : List.of("--cluster", "--kafka", "--http")) {
+      start.addAll(List.of(listener, "127.0.0.1:0"));
+    }
+    for (String setting :
+        List.of(
+            "floe.metadata.snapshot-entries=15",
+            "floe.mirror.sync-interval=200ms",
+            "floe.transactions.partitions=1",
+            "floe.groups.kafka.offsets.retention.minutes=" + Integer.MAX_VALUE)) {
+      start.addAll(List.of("--set", setting));
+    }
+    return FloeProcess.floe(start);
+  }
+
+  String source() throws Exception {
+    return source.awaitReady().path("kafka").asText();
+  }
+
+  String standby() throws Exception {
+    return standby.awaitReady().path("kafka").asText();
+  }
+
+  static String floe(String bootstrap, String line) throws Exception {
+    return String.join("\n", FloeProcess.run(List.of((line + " -b " + bootstrap).split(" ", -1))));
+  }
+
+  String mirror(String command, String arguments) throws Exception {
+    return floe(standby(), ("mirror " + command + " " + MIRROR + " " + arguments).strip());
+  }
+
+  List<String> states() throws Exception {
+    List<String> lines = new ArrayList<>();
+    for (JsonNode topic :
+        new ObjectMapper().readTree(mirror("status", "--json")).get("mirrorTopics")) {
+      lines.add(line("state", topic.get("name").asText(), topic.get("state").asText()));
+    }
+    return lines;
+  }
+
+  static void write(Path directory, Path zip) throws Exception {
+    List<String> contents = new ArrayList<>();
+    try (MirrorFixture nodes = new MirrorFixture(directory);
+        KafkaClients source = new KafkaClients(nodes.source());
+        KafkaClients standby = new KafkaClients(nodes.standby())) {
+      List<String> topics = List.of(MIRRORED, FAILED, PROMOTED, FAILED_OVER);
+      for (String topic : topics) {
+        create(source, topic);
+        contents.addAll(fill(source, topic));
+      }
+      TopicPartition partition = new TopicPartition(MIRRORED, 0);
+      OffsetAndMetadata commit = new OffsetAndMetadata(4, "copied");
+      Await.result(
+          source.admin().alterConsumerGroupOffsets(GROUP, Map.of(partition, commit)).all());
+      contents.add(ClusterContents.commitLine(GROUP, partition, commit));
+      floe(nodes.source(), "acl allow --user app --operation read --topic " + MIRRORED);
+
+      nodes.mirror(
+          "create", "--topics .+ --exclude tmp.* --acls --rate 10MiB --source " + nodes.source());
+      Await.until("the topics", nodes::states, states -> states.size() == topics.size());
+      nodes.mirror("promote", PROMOTED);
+      nodes.mirror("verify", "");
+      nodes.mirror("failover", FAILED_OVER + " --accept-loss");
+      contents.add(send(standby, PROMOTED, "own"));
+      Await.result(source.admin().deleteTopics(List.of(FAILED)).all());
+      create(source, FAILED);
+      Await.until(
+          "a failure", nodes::states, states -> states.contains(line("state", FAILED, FAILED)));
+      nodes.mirror("pause", "");
+      contents.add(line("state", MIRRORED, "paused"));
+      contents.add(line("state", FAILED, "failed"));
+      contents.add(line("state", PROMOTED, "promoted"));
+      contents.add(line("state", FAILED_OVER, "promoted"));
+      nodes.stop();
+    }
+    Fixture.pack(directory, contents, zip);
+  }
+
+  private static void create(KafkaClients kafka, String topic) throws Exception {
+    NewTopic wanted = new NewTopic(topic, 1, (short) 1).configs(Map.of("retention.ms", "-1"));
+    Await.result(kafka.admin().createTopics(List.of(wanted)).all());
+  }
+
+  /// Leaves a log start above 0, and gaps for an aborted record and for two markers.
+  private static List<String> fill(KafkaClients kafka, String topic) throws Exception {
+    TopicPartition partition = new TopicPartition(topic, 0);
+    var _ = send(kafka, topic, "deleted");
+    List<String> lines =
+        new ArrayList<>(List.of(line("start", partition, 1), send(kafka, topic, "plain")));
+    Await.result(
+        kafka.admin().deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(1))).all());
+    try (var producer =
+        kafka.producer(Map.of("transactional.id", topic, "compression.type", "gzip"))) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      var _ = send(producer, topic, "aborted");
+      producer.abortTransaction();
+      producer.beginTransaction();
+      lines.add(send(producer, topic, "committed"));
+      producer.commitTransaction();
+    }
+    return lines;
+  }
+
+  /// Returns the record's line.
+  static String send(KafkaClients kafka, String topic, String text) throws Exception {
+    try (var producer = kafka.producer(Map.of())) {
+      return send(producer, topic, text);
+    }
+  }
+
+  private static String send(KafkaProducer<byte[], byte[]> producer, String topic, String text)
+      throws Exception {
+    byte[] value = Fixture.utf8(text);
+    RecordMetadata stored = Await.result(producer.send(new ProducerRecord<>(topic, value)));
+    return ClusterContents.recordLine(
+        new TopicPartition(topic, 0), stored.offset(), stored.timestamp(), null, value, List.of());
+  }
+
+  private void stop() throws Exception {
+    for (FloeProcess node : List.of(standby, source)) {
+      node.terminate();
+      if (node.awaitExit() != 0) {
+        throw new AssertionError(node.errors());
+      }
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    standby.close();
+    source.close();
+  }
+}
