@@ -22,6 +22,7 @@ final class ConfigurationReference {
           "cli",
           "actors",
           "services/gateway",
+          "services/mirror",
           "services/server",
           "services/http",
           "base/security",

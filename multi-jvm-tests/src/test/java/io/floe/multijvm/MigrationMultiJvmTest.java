@@ -222,7 +222,7 @@ final class MigrationMultiJvmTest {
     }
 
     void awaitProgress(KafkaProducer<String, String> words) throws IOException {
-      long wanted = acks.size() + PROGRESS;
+      long wanted = (long) acks.size() + PROGRESS;
       long end = System.nanoTime() + LIMIT.toNanos();
       while (total() < wanted) {
         send(words);

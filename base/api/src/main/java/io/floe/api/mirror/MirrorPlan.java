@@ -14,6 +14,8 @@ public record MirrorPlan(
     @Nullable Integer acls,
     List<String> warnings) {
 
+  /// A matching topic of the source.
+  ///
   /// @param offsets between the log starts and the ends, which is at least the number of records
   /// @param sizeBytes of one replica; null if the source does not tell
   /// @param problem why it cannot be mirrored, or null

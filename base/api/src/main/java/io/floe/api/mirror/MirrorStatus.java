@@ -31,6 +31,8 @@ public record MirrorStatus(
     List<String> clampedGroups,
     List<Topic> mirrorTopics) {
 
+  /// One topic of the mirror.
+  ///
   /// @param problems why it has failed or waits, and offsets that it lacks
   /// @param notCopied settings that Floe refuses or ignores
   public record Topic(

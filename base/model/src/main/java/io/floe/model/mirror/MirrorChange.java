@@ -10,6 +10,8 @@ import org.pcollections.PSortedMap;
 /// A proposed change of the mirrors. Each is refused once what it was planned for has changed, so a
 /// late one does no harm. None applies to a promoted topic.
 public sealed interface MirrorChange {
+  /// Adds a mirror without topics.
+  ///
   /// @param producerIdJump drawn by the proposer; see [MirrorLimits#PRODUCER_JUMP_MIN]
   record Create(String mirror, MirrorSpec spec, String sourceClusterId, long producerIdJump)
       implements MirrorChange {}
@@ -46,6 +48,8 @@ public sealed interface MirrorChange {
     }
   }
 
+  /// Follows a source topic that has grown.
+  ///
   /// @param first the index of the first new partition
   record AddPartitions(TopicId topic, int first, List<Long> starts) implements MirrorChange {
     public AddPartitions {
@@ -66,6 +70,8 @@ public sealed interface MirrorChange {
     }
   }
 
+  /// Where a source epoch begins in a partition.
+  ///
   /// @param leaderEpoch of the local leader that proposes it
   /// @param expected the latest source epoch that the proposer saw
   /// @param skippedTo if above the offset of `next`, the source has deleted the offsets between
@@ -83,6 +89,8 @@ public sealed interface MirrorChange {
     }
   }
 
+  /// A partition's log start at the source.
+  ///
   /// @param offset at most the local high watermark
   record LogStart(PartitionId partition, long offset) {}
 
@@ -115,6 +123,8 @@ public sealed interface MirrorChange {
     }
   }
 
+  /// A topic that becomes writable.
+  ///
   /// @param ends the source's end of each partition; empty for a failover
   record Promoted(TopicId topic, List<Long> ends) {
     public Promoted {

@@ -25,6 +25,8 @@ public record MirrorPartition(
     return latest.offset() < endOffset ? latest.number() : previous.number();
   }
 
+  /// The partition once a source epoch has begun.
+  ///
   /// @param next begins at the local log end
   public MirrorPartition followedBy(Epoch next) {
     Epoch before = latest.offset() < next.offset() ? latest : previous;

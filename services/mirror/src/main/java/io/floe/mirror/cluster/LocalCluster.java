@@ -68,6 +68,8 @@ public final class LocalCluster {
         JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
   }
 
+  /// What a partition's leader has read.
+  ///
   /// @param batches empty at the end of the log, and below its start
   public record Read(long logStartOffset, ByteBuffer batches) {}
 

@@ -61,6 +61,8 @@ public final class MirrorCore {
     FETCH
   }
 
+  /// One question to the source.
+  ///
   /// @param number tells a response to it from those to requests that were given up
   public record Request(Kind kind, long number, int leaderEpoch, long value) {}
 
@@ -169,6 +171,8 @@ public final class MirrorCore {
     return true;
   }
 
+  /// Takes the response to [Kind#EPOCH_END].
+  ///
   /// @param epoch the source's latest epoch up to the one that was asked for; -1 if it knows none
   public void epochEnds(Request request, int epoch, long endOffset) {
     if (!answers(request)) {
@@ -185,6 +189,8 @@ public final class MirrorCore {
     }
   }
 
+  /// Takes the response to [Kind#FETCH].
+  ///
   /// @param release is run once, when the bytes are not needed any more
   public void fetched(Request request, FetchedBatches response, Runnable release, long nowNanos) {
     if (!answers(request)) {

@@ -13,6 +13,8 @@ import java.util.Map;
 public final class Promotion {
   private Promotion() {}
 
+  /// The ends of a partition on both sides.
+  ///
   /// @param stableEnd the source's last stable offset
   /// @param localEnd -1 if the local leader did not answer
   /// @param checkedEpoch the source epoch against which that leader has checked the copy

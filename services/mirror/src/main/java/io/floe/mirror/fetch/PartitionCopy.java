@@ -55,6 +55,8 @@ final class PartitionCopy implements MirrorCore.Host {
 
     void appending();
 
+    /// Counts an acknowledged batch.
+    ///
     /// @param records that were acknowledged
     void appended(int records);
   }

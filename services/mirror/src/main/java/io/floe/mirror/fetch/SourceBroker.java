@@ -108,12 +108,14 @@ final class SourceBroker {
             .add(new Asked(copy, request));
       }
     }
-    if (wanted.get(Kind.EPOCH_END) instanceof List<Asked> checks) {
+    List<Asked> checks = wanted.get(Kind.EPOCH_END);
+    List<Asked> starts = wanted.get(Kind.LOG_START);
+    List<Asked> fetches = wanted.get(Kind.FETCH);
+    if (checks != null) {
       askEpochEnds(checks);
-    } else if (wanted.get(Kind.LOG_START) instanceof List<Asked> starts) {
+    } else if (starts != null) {
       askLogStarts(starts);
-    } else if (wanted.get(Kind.FETCH) instanceof List<Asked> fetches
-        && shared.rate().allows(nowNanos)) {
+    } else if (fetches != null && shared.rate().allows(nowNanos)) {
       fetch(fetches, isBusy, nowNanos);
     }
   }

@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// The steps of one [Promotion] against a real source.
 ///
@@ -190,7 +189,7 @@ final class Promoter implements Promotion.Host {
                     new MirrorChange.Promoted(
                         topic.id(), Objects.requireNonNull(ends.get(topic.name()))))
             .toList();
-    return Stream.ofNullable(cluster.change(new MirrorChange.Promote(name, version, promoted)))
-        .toList();
+    String refusal = cluster.change(new MirrorChange.Promote(name, version, promoted));
+    return refusal == null ? List.of() : List.of(refusal);
   }
 }

@@ -53,9 +53,13 @@ public final class Source implements AutoCloseable {
   private final Admin admin;
   private final Map<String, Object> settings;
 
+  /// A topic as the source describes it.
+  ///
   /// @param id zero if the source has no topic ids
   public record Topic(UUID id, int partitions, boolean isReadable) {}
 
+  /// An offset at the source.
+  ///
   /// @param leaderEpoch -1 if the source does not tell
   public record Position(long offset, int leaderEpoch) {}
 
@@ -262,6 +266,8 @@ public final class Source implements AutoCloseable {
     }
   }
 
+  /// Explains the failure of a request to the source.
+  ///
   /// @param right that the user lacks if the failure is a denial
   public static MirrorException unusable(String action, String right, KafkaException failure) {
     String message =

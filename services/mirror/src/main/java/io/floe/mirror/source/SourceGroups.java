@@ -34,6 +34,8 @@ public final class SourceGroups {
 
   private final Admin admin;
 
+  /// The source's groups and their offsets.
+  ///
   /// @param offsets of the groups that have any in the topics that were asked for
   /// @param active the groups with members, whatever they read
   /// @param shareGroups whose progress no API reveals in full

@@ -40,6 +40,8 @@ public final class GroupCopier {
 
   private record Copied(Map<GroupPartition, CommittedOffset> offsets, long nanos) {}
 
+  /// What a pass could not copy as it is.
+  ///
   /// @param clamped groups that are ahead of the copy
   /// @param notCopied groups that are used here
   public record Result(List<String> problems, List<String> notCopied, List<String> clamped) {}
@@ -74,6 +76,8 @@ public final class GroupCopier {
     };
   }
 
+  /// Commits the offsets that have changed or are due again.
+  ///
   /// @param version of the mirror, from before the offsets and the ends were read
   public Result copy(
       String mirror,

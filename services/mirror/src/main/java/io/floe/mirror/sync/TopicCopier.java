@@ -37,6 +37,8 @@ public final class TopicCopier {
   private final int replicationFactor;
   private Map<TopicId, Integer> strikes = Map.of();
 
+  /// What a pass has found.
+  ///
   /// @param confirmed the mirroring topics that the source still has, with its partition counts
   /// @param problems that keep mirrored topics from following the source
   /// @param notCopied topics that cannot be mirrored
@@ -67,6 +69,8 @@ public final class TopicCopier {
         : "its name collides with topic " + colliding;
   }
 
+  /// Makes one pass over the source's topics.
+  ///
   /// @param state from before anything was read from the source
   public Result copy(MetadataState state, Mirror mirror, Source source) {
     List<MirrorTopic> known = state.mirrors().topicsOf(mirror.name());

@@ -220,7 +220,8 @@ public final class Verification implements Runnable {
               PartitionComparison.KEYS_MAX,
               offset -> offsetsDone = Math.max(offsetsDone, doneBefore + offset - range.from()));
       difference = compare(range, source, comparison);
-      records += comparison.records();
+      long recordsBefore = records;
+      records = recordsBefore + comparison.records();
     }
     offsetsDone = doneBefore + range.to() - range.from();
     return difference == null && range.localEnd() > range.sourceEnd()

@@ -41,28 +41,6 @@ public final class MirrorBenchmark {
   private static final int WARM_UP_ROUNDS = 2;
   private static final int PARTITIONS_PER_TOPIC = 100;
 
-  /// As the manual's guide has it, and with a producer that batches and compresses as the source's.
-  private static final String MIRROR_MAKER_SETTINGS =
-      """
-      clusters = kafka, floe
-      kafka.bootstrap.servers = %s
-      floe.bootstrap.servers = %s
-      kafka->floe.enabled = true
-      kafka->floe.topics = by-mirror-maker
-      replication.policy.class = org.apache.kafka.connect.mirror.IdentityReplicationPolicy
-      replication.factor = 3
-      tasks.max = 2
-      emit.heartbeats.enabled = false
-      emit.checkpoints.enabled = false
-      sync.topic.acls.enabled = false
-      offset-syncs.topic.location = target
-      kafka.consumer.isolation.level = read_committed
-      kafka.consumer.max.poll.records = 5000
-      floe.producer.compression.type = lz4
-      floe.producer.batch.size = 262144
-      floe.producer.linger.ms = 10
-      """;
-
   private final BenchContext context;
   private final RoundLog log = new RoundLog();
   private final boolean isQuick;
@@ -159,13 +137,35 @@ public final class MirrorBenchmark {
     }
   }
 
+  /// As the manual's guide has it, and with a producer that batches and compresses as the source's.
+  private static String mirrorMakerSettings(KafkaServer kafka, FloeServer floe) {
+    return """
+      clusters = kafka, floe
+      kafka.bootstrap.servers = %s
+      floe.bootstrap.servers = %s
+      kafka->floe.enabled = true
+      kafka->floe.topics = by-mirror-maker
+      replication.policy.class = org.apache.kafka.connect.mirror.IdentityReplicationPolicy
+      replication.factor = 3
+      tasks.max = 2
+      emit.heartbeats.enabled = false
+      emit.checkpoints.enabled = false
+      sync.topic.acls.enabled = false
+      offset-syncs.topic.location = target
+      kafka.consumer.isolation.level = read_committed
+      kafka.consumer.max.poll.records = 5000
+      floe.producer.compression.type = lz4
+      floe.producer.batch.size = 262144
+      floe.producer.linger.ms = 10
+      """
+        .formatted(kafka.bootstrap(), floe.bootstrap());
+  }
+
   private JavaProcess startMirrorMaker(Path jars, KafkaServer kafka, FloeServer floe)
       throws IOException {
     Path directory = context.scratch().directory("mirror-maker");
     Path settings =
-        Files.writeString(
-            directory.resolve("mm2.properties"),
-            MIRROR_MAKER_SETTINGS.formatted(kafka.bootstrap(), floe.bootstrap()));
+        Files.writeString(directory.resolve("mm2.properties"), mirrorMakerSettings(kafka, floe));
     Path logging =
         Files.writeString(
             directory.resolve("logback.xml"), "<configuration><root level='OFF'/></configuration>");

@@ -109,7 +109,7 @@ final class SourceLog {
   }
 
   void produce() {
-    long producer = world.random.nextInt(PRODUCERS + 2) - 1;
+    long producer = world.random.nextInt(PRODUCERS + 2) - 1L;
     boolean isTransactional = producer >= 0 && producer < PRODUCERS;
     if (isTransactional && world.oneIn(2)) {
       append(leaderEpoch, producer, world.oneIn(3) ? BatchKind.ABORT : BatchKind.COMMIT);
