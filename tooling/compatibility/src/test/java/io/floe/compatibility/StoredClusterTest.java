@@ -55,7 +55,7 @@ final class StoredClusterTest {
 
   private static final boolean IS_FULL = Boolean.getBoolean("floe.test.full");
   private static final String FIRST_RELEASE = "f4bb073f";
-  private static final String LAST_RELEASE = "dabfc769";
+  private static final String LAST_RELEASE = "75b26814";
   private static final String CHECKED_ELSEWHERE =
       "(sequence|level|transactional|open|share|unfinished|schema|schema-again) .*";
   private static final String APPEND_TIME = "message.timestamp.type=LogAppendTime";
