@@ -50,7 +50,8 @@ final class PageTablesTest {
     Pattern literal = Pattern.compile("\"([A-Z]+(?:_[A-Z]+)*)\"");
     Pattern makesFindings = Pattern.compile("(new|record) (ClusterHealth\\.)?Finding\\(");
     Set<String> kinds = new HashSet<>();
-    for (String module : List.of("actors", "base/api", "base/security", "services/gateway")) {
+    for (String module :
+        List.of("actors", "base/api", "base/security", "services/gateway", "services/mirror")) {
       try (Stream<Path> files = Files.walk(Launcher.home().resolve(module + "/src/main/java"))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           String source = Files.readString(file);

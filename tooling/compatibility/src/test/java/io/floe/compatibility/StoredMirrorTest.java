@@ -45,7 +45,8 @@ final class StoredMirrorTest {
                   found.add(ClusterContents.commitLine(GROUP, partition, commit)));
       assertThat(found).containsExactlyInAnyOrderElementsOf(expected);
       assertThat(nodes.mirror("status", ""))
-          .contains("topics .+ without tmp.*, groups .*, ACLs, at most 10 MiB a second")
+          .contains("topics .+ without tmp.*, groups .*, ACLs, at most 10.0 MiB a second")
+          .doesNotContain("no node answers")
           .contains("topic failed: it was deleted");
       assertThat(MirrorFixture.floe(nodes.standby(), "acl list")).contains(GRANT);
       assertThatThrownBy(() -> MirrorFixture.send(standby, MIRRORED, "refused"))

@@ -131,14 +131,18 @@ public final class MirrorSync {
   }
 
   private SyncReport pass(MetadataState state, Mirror mirror, SyncReport last) {
-    if (mirror.isPaused() || state.mirrors().isFinished(name)) {
-      SyncReport kept = mirror.isPaused() ? last : SyncReport.EMPTY;
+    if (mirror.isPaused()) {
+      disconnect();
       return new SyncReport(
           List.of(),
-          kept.notCopied(),
-          kept.clampedGroups(),
-          kept.settingsNotCopied(),
-          writtenAtSource(state, mirror));
+          last.notCopied(),
+          last.clampedGroups(),
+          last.settingsNotCopied(),
+          last.writtenAtSource());
+    }
+    if (state.mirrors().isFinished(name)) {
+      return new SyncReport(
+          List.of(), List.of(), List.of(), Map.of(), writtenAtSource(state, mirror));
     }
     Source connected = connect(mirror);
     TopicCopier.Result copied = topics.copy(state, mirror, connected);
