@@ -77,6 +77,8 @@
     <floe.test.process-timeout>10 m</floe.test.process-timeout>
     <!-- How far the JVM of a module's tests compiles: 1 is cheaper where they run too short for more to pay. -->
     <floe.test.jit>4</floe.test.jit>
+    <!-- A commit, to check the format of only the files that differ from it. -->
+    <floe.format.since>NONE</floe.format.since>
     <floe.jvm.options>${maven.multiModuleProjectDirectory}/config/jvm.options</floe.jvm.options>
 
     <scala.suffix>2.13</scala.suffix>
@@ -274,6 +276,7 @@
           <artifactId>spotless-maven-plugin</artifactId>
           <version>3.4.0</version>
           <configuration>
+            <ratchetFrom>${floe.format.since}</ratchetFrom>
             <java>
               <includes>
                 <include>src/main/java/**/*.java</include>

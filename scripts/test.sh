@@ -46,9 +46,14 @@ run_logged() {
 # Runs the tests of module $1 as it was last built, or the format check. Maven tests a module only
 # after those that it depends on, so each job has a Maven of its own that skips all other tests.
 run_test_job() {
-  local job=$1 module classes goals=(surefire:test)
+  local job=$1 module classes checked goals=(surefire:test)
   shift
   if [[ $job == format ]]; then
+    if [[ " $* " != *' -Pfull '* ]] &&
+      checked=$(git -C "$CHECKOUT" rev-parse -q --verify \
+        "$(cat -- "$CHECKOUT/tooling/checks/checked-commit" 2>/dev/null)^{commit}" 2>/dev/null); then
+      set -- "-Dfloe.format.since=$checked" "$@"
+    fi
     # The BOM has no parent, and so no formatter.
     run_logged format run_maven spotless:check -pl '!tooling/bom' "$@"
     return

@@ -49,7 +49,10 @@ class RoundTripTest {
         2 * oneFrame,
         2 * oneFrame + 1,
         1 << 20,
-        17 << 20
+        // Authenticating the largest message is slow without the optimising compiler.
+        mode == Authentication.Mode.NONE || Boolean.getBoolean("floe.test.full")
+            ? 17 << 20
+            : 2 << 20
       };
       for (int length : lengths) {
         for (StreamKind stream : StreamKind.values()) {

@@ -44,8 +44,8 @@ final class ErrorProneTest {
   private static final String THIS_CLASS_PATH = System.getProperty("java.class.path");
   private static final String THIS_RELEASE = Integer.toString(Runtime.version().feature());
 
-  /// A commit on main that passed this test. Every file that differs from it is checked.
-  private static final String CHECKED_COMMIT = "caebd070";
+  /// Names a commit on main that passed this test. Every file that differs from it is checked.
+  private static final Path CHECKED_COMMIT = ROOT.resolve("tooling/checks/checked-commit");
 
   private static CheckedSources checked;
 
@@ -54,7 +54,7 @@ final class ErrorProneTest {
     checked =
         Boolean.getBoolean("floe.test.full")
             ? CheckedSources.NONE
-            : CheckedSources.of(ROOT, CHECKED_COMMIT);
+            : CheckedSources.of(ROOT, Files.readString(CHECKED_COMMIT).strip());
   }
 
   static Stream<String> modules() throws IOException {

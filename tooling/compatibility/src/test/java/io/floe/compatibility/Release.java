@@ -18,10 +18,25 @@ record Release(Path directory) {
   /// For `@MethodSource`.
   static final String ALL = "io.floe.compatibility.Release#all";
 
+  static final String ENDS_OR_ALL = "io.floe.compatibility.Release#endsOrAll";
+
   static final String WITH_INTERFACES = "io.floe.compatibility.Release#withInterfaces";
+
+  static final String FIRST = "f4bb073f";
+  static final String LAST = "75b26814";
 
   /// Recorded refusals of input that is valid today. No working program relies on them.
   private static final Set<String> LIFTED_REFUSALS = Set.of("floe start --node-id 0 exits with 2");
+
+  /// The short test run leaves out the releases between the first and the last.
+  static List<Release> endsOrAll() throws IOException {
+    return all().stream()
+        .filter(
+            release ->
+                Boolean.getBoolean("floe.test.full")
+                    || List.of(FIRST, LAST).contains(release.toString()))
+        .toList();
+  }
 
   /// Leaves out the recordings that hold only stored data.
   static List<Release> withInterfaces() throws IOException {

@@ -54,8 +54,6 @@ final class StoredClusterTest {
           "36500d");
 
   private static final boolean IS_FULL = Boolean.getBoolean("floe.test.full");
-  private static final String FIRST_RELEASE = "f4bb073f";
-  private static final String LAST_RELEASE = "75b26814";
   private static final String CHECKED_ELSEWHERE =
       "(sequence|level|transactional|open|share|unfinished|schema|schema-again) .*";
   private static final String APPEND_TIME = "message.timestamp.type=LogAppendTime";
@@ -66,7 +64,7 @@ final class StoredClusterTest {
   private final List<String> expected = new ArrayList<>();
 
   @ParameterizedTest
-  @MethodSource("oneNodeReleases")
+  @MethodSource(Release.ENDS_OR_ALL)
   void opensOneNode(Release release) throws Exception {
     expected.addAll(Fixture.unpack(release.file(RecordRelease.ONE_NODE), directory));
     try (FloeProcess node = startOneNode(directory)) {
@@ -110,6 +108,7 @@ final class StoredClusterTest {
 
   @ParameterizedTest
   @MethodSource("tieredReleases")
+  @Tag("full")
   void restoresFromAnObjectStore(Release release) throws Exception {
     String config = unpackTiered(release);
     Path restored = directory.resolve("restored");
@@ -136,11 +135,8 @@ final class StoredClusterTest {
     }
   }
 
-  /// The short test run restores only the newest release.
   static List<Release> tieredReleases() throws IOException {
-    return Release.with(RecordRelease.TIERED_NODE).stream()
-        .filter(release -> IS_FULL || release.toString().equals(LAST_RELEASE))
-        .toList();
+    return Release.with(RecordRelease.TIERED_NODE);
   }
 
   /// Returns a configuration file that names the object store.
@@ -172,18 +168,10 @@ final class StoredClusterTest {
     assertThat(release.file(RecordRelease.THREE_KILLED)).isNotEmptyFile();
   }
 
-  /// The short test run leaves out the releases in between.
-  static List<Release> oneNodeReleases() throws IOException {
-    List<String> ends = List.of(FIRST_RELEASE, LAST_RELEASE);
-    return Release.all().stream()
-        .filter(release -> IS_FULL || ends.contains(release.toString()))
-        .toList();
-  }
-
   /// The short test run checks clusters of the first release only, which have the longest upgrade.
   static List<Release> threeNodeReleases() throws IOException {
     return Release.all().stream()
-        .filter(release -> IS_FULL || release.toString().equals(FIRST_RELEASE))
+        .filter(release -> IS_FULL || release.toString().equals(Release.FIRST))
         .toList();
   }
 

@@ -21,13 +21,13 @@ final class StoredEmbeddedLogTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @MethodSource(Release.ALL)
+  @MethodSource(Release.ENDS_OR_ALL)
   void opensAClosedLog(Release release) throws IOException {
     checkAndExtend(release.file(RecordRelease.EMBEDDED_CLOSED));
   }
 
   @ParameterizedTest
-  @MethodSource(Release.ALL)
+  @MethodSource(Release.ENDS_OR_ALL)
   void opensALogThatWasNotClosed(Release release) throws IOException {
     checkAndExtend(release.file(RecordRelease.EMBEDDED_UNCLOSED));
   }

@@ -2,7 +2,6 @@ package io.floe.model.mirror;
 
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
-import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.security.Acl;
 import java.util.List;
 import org.pcollections.PSortedMap;
@@ -96,7 +95,7 @@ public sealed interface MirrorChange {
 
   record Fail(TopicId topic, String reason, boolean hasDiverged) implements MirrorChange {
     public Fail {
-      reason = reason.substring(0, Math.min(reason.length(), MetadataLimits.REASON_LENGTH_MAX));
+      reason = reason.substring(0, Math.min(reason.length(), MirrorLimits.REASON_LENGTH_MAX));
     }
   }
 

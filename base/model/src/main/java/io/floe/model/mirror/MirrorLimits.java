@@ -13,6 +13,9 @@ public final class MirrorLimits {
   /// Characters of a pattern, and of the source's addresses.
   public static final int TEXT_LENGTH_MAX = 8_192;
 
+  /// Characters of the reason why a topic has failed.
+  public static final int REASON_LENGTH_MAX = 1_024;
+
   public static final long RATE_BYTES_MIN = 1 << 10;
 
   /// Partitions of one change of epochs or log starts.

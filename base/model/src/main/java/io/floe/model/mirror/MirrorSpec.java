@@ -1,6 +1,5 @@
 package io.floe.model.mirror;
 
-import io.floe.model.metadata.TopicNames;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -81,8 +80,7 @@ public record MirrorSpec(
   /// Selects topics by name, and never a cluster's internal ones.
   public Predicate<String> topicFilter() {
     Set<String> internal =
-        Set.of(
-            TopicNames.GROUP_OFFSETS, TopicNames.TRANSACTION_STATE, TopicNames.SHARE_GROUP_STATE);
+        Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
     Predicate<String> selected =
         Pattern.compile(topics).asMatchPredicate().and(name -> !internal.contains(name));
     return exclude == null

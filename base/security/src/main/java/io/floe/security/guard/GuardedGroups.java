@@ -115,6 +115,13 @@ public final class GuardedGroups implements Groups {
   }
 
   @Override
+  public CompletionStage<CommitResult> commitMirrored(
+      String mirror, long version, OffsetCommit offsets) {
+    return CompletableFuture.failedStage(
+        new AccessDeniedException(ResourceType.CLUSTER, "only a mirror commits copied offsets"));
+  }
+
+  @Override
   public CompletionStage<byte[]> exportOffsets(int partition) {
     return CompletableFuture.failedStage(
         new AccessDeniedException(

@@ -74,6 +74,12 @@ record GuardedPartition(PartitionLog log, Access access, Caller caller, Resource
 
   /// No ACL grants this. The node itself gets partitions without a guard.
   @Override
+  public void appendMirrored(ByteBuffer batch, Consumer<AppendResult> onResult) {
+    onResult.accept(
+        new AppendResult.Refused(AppendResult.Reason.NOT_AUTHORIZED, "only a mirror sets offsets"));
+  }
+
+  @Override
   public void appendMarker(Marker marker, Consumer<AppendResult> onResult) {
     onResult.accept(
         new AppendResult.Refused(

@@ -719,6 +719,7 @@ class GuardRulesTest {
                     GuardedCompactionAdmin.class,
                     GuardedTieringAdmin.class,
                     GuardedSchemaAdmin.class,
+                    GuardedMirrors.class,
                     GuardedLog.class,
                     GuardedPartition.class,
                     GuardedGroups.class,

@@ -25,6 +25,8 @@ import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.mirror.Cutover;
+import io.floe.api.mirror.MirrorPlan;
+import io.floe.api.mirror.MirrorVerification;
 import io.floe.api.mirror.Mirrors;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Security;
@@ -147,8 +149,15 @@ final class RecordingNode implements LogService, AutoCloseable {
             .resolve();
     secured = SecuredNode.start(this, config, dataDir, UnaryOperator.identity());
     secured.provideMirrors(recording(Mirrors.class));
+    Cutover cutover = new Cutover(true, List.of(), List.of(), false, List.of(), List.of());
+    results.put("Mirrors.promote", cutover);
+    results.put("Mirrors.failover", cutover);
+    MirrorPlan plan = new MirrorPlan(false, "source", List.of(), List.of(), null, List.of());
+    results.put("Mirrors.create", plan);
+    results.put("Mirrors.alter", plan);
     results.put(
-        "Mirrors.promote", new Cutover(true, List.of(), List.of(), false, List.of(), List.of()));
+        "Mirrors.startVerification",
+        new MirrorVerification("1-1", MirrorVerification.RUNNING, 0, 0, 0, null));
   }
 
   private static TopicRecord topic(String name, int number) {

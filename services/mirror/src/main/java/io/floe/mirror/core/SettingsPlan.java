@@ -1,10 +1,10 @@
 package io.floe.mirror.core;
 
 import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.MirrorSettings;
 import io.floe.model.metadata.TopicConfigRules;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
-import io.floe.model.mirror.MirrorSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

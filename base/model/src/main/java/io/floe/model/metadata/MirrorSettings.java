@@ -1,10 +1,5 @@
-package io.floe.model.mirror;
+package io.floe.model.metadata;
 
-import io.floe.model.metadata.FeatureLevel;
-import io.floe.model.metadata.ReplicationThrottle;
-import io.floe.model.metadata.TopicConfig;
-import io.floe.model.metadata.TopicConfigRules;
-import io.floe.model.metadata.TopicConfigs;
 import java.util.List;
 import java.util.Set;
 
