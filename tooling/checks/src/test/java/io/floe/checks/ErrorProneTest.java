@@ -110,7 +110,8 @@ final class ErrorProneTest {
 
   @Test
   void countsNothingAsCheckedWithoutTheCommit(@TempDir Path empty) throws Exception {
-    assertThat(CheckedSources.of(empty, CHECKED_COMMIT).objectIds()).isEmpty();
+    assertThat(CheckedSources.of(empty, Files.readString(CHECKED_COMMIT).strip()).objectIds())
+        .isEmpty();
   }
 
   private static void plantMistakes(Path module) throws IOException {
