@@ -61,6 +61,8 @@ final class MirrorRoutesTest {
     standby =
         TestCluster.startAlone(
             small + "floe.mirror.sync-interval = 100ms, floe.retention.check-interval = 100ms");
+    // The node then holds a block of low producer ids, which the first mirror must discard.
+    standby.node(1).log().nextProducerId(Caller.NODE).toCompletableFuture().join();
     there = new Calls(source.client(1));
     here = new Calls(standby.client(1));
     thereAdmin = Admin.create(Map.of("bootstrap.servers", source.bootstrap()));
