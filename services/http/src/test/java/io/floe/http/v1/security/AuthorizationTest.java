@@ -55,7 +55,12 @@ final class AuthorizationTest {
       }
       Client.Reply reply =
           send(privileged.computeIfAbsent(row.right(), this::userWith), row, Rights.NAME);
-      assertThat(reply.status()).as("%s: %s", row.route(), reply.text()).isIn(200, 404, 409);
+      if (row.route().equals("POST /v1/mirrors")) {
+        // Its name is invalid, so that the node connects to no source.
+        assertThat(reply.text()).contains("invalid-mirror");
+      } else {
+        assertThat(reply.status()).as("%s: %s", row.route(), reply.text()).isIn(200, 404, 409);
+      }
     }
 
     assertThat(cluster.anonymous(1).get("/metrics").status()).isEqualTo(401);
