@@ -2203,6 +2203,7 @@ components:
           description: With status 401, how a client can log in.
           items: {type: string, enum: [password, token, certificate]}
         retryAfterMillis: {type: integer, format: int64, description: "With status 429, how long to wait."}
+        errorCode: {type: integer, description: "For a schema, the code that `/registry` would give."}
         records:
           type: array
           description: What became of each record that was to be produced.
