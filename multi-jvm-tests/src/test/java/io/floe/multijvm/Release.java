@@ -16,7 +16,8 @@ import java.util.List;
 /// The earlier releases. Each is built from git's history on first use, and kept in `target/`.
 enum Release {
   V0_1_0("f4bb073f"),
-  V0_2_0("f6c97e7d");
+  V0_2_0("f6c97e7d"),
+  V0_3_0("cfd2a9e9");
 
   private static final Duration BUILD_LIMIT = Duration.ofMinutes(7);
 
@@ -60,7 +61,8 @@ enum Release {
     Commands.run("", List.of("tar", "-xf", archive, "-C", home.toString())).ok();
   }
 
-  /// These releases run Error Prone in forked compilers, which takes minutes and changes no class.
+  /// Releases up to 0.2.0 run Error Prone in forked compilers, which takes minutes and changes no
+  /// class.
   private static void leaveOutErrorProne(Path pom) throws IOException {
     Files.writeString(
         pom, Files.readString(pom).replaceAll("(?m)^.*(-Xep:|<fork>|<arg>-J|<path>).*\\n", ""));

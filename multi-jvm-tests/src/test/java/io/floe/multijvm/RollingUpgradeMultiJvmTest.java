@@ -32,6 +32,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Real nodes of an earlier release and of today's code in one cluster.
 @Tag("full")
@@ -131,9 +133,11 @@ final class RollingUpgradeMultiJvmTest {
     assertThat(workload.examine(Stream.of(1, 2, 3).map(cluster::dataDir).toList())).isEmpty();
   }
 
-  @Test
-  void upgradesThePreviousReleaseUnderLoadAndRollsAKilledNodeBack() throws Exception {
-    Path old = Release.V0_2_0.launcher();
+  @ParameterizedTest
+  @CsvSource({"V0_2_0, 5", "V0_3_0, 10"})
+  void upgradesALaterReleaseUnderLoadAndRollsAKilledNodeBack(Release release, int level)
+      throws Exception {
+    Path old = release.launcher();
     Path today = Launcher.find();
     TestCluster cluster = fixture.onLoopback(OPTIONS);
     Stream.of(1, 2, 3).forEach(node -> cluster.install(node, old));
@@ -147,14 +151,18 @@ final class RollingUpgradeMultiJvmTest {
       replace(cluster, load, 3, today);
       rollBackAfterCrash(cluster, load, 2, old);
       replace(cluster, load, 1, today);
-      assertThat(floe(cluster, "cluster", "upgrade", "finalize", "--yes").err())
-          .contains("node 2 supports only");
+      if (level < HIGHEST) {
+        assertThat(floe(cluster, "cluster", "upgrade", "finalize", "--yes").err())
+            .contains("node 2 supports only");
+      }
       replace(cluster, load, 2, today);
       assertThat(floe(cluster, "cluster", "upgrade", "finalize", "--yes", "--json").ok().out())
-          .contains("\"previousLevel\":5,\"level\":" + HIGHEST);
+          .contains("\"previousLevel\":" + level + ",\"level\":" + HIGHEST);
       load.awaitAcknowledged(PROGRESS, READY_LIMIT);
-      assertThat(refusedStart(cluster, 4, old))
-          .contains("the cluster is at feature level " + HIGHEST);
+      if (level < HIGHEST) {
+        assertThat(refusedStart(cluster, 4, old))
+            .contains("the cluster is at feature level " + HIGHEST);
+      }
 
       assertThat(load.finish()).isEmpty();
       assertThat(cluster.deaths()).isNull();

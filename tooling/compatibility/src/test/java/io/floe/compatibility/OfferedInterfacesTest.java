@@ -41,9 +41,13 @@ final class OfferedInterfacesTest {
   }
 
   @Test
-  @Tag("full")
   void keepsJsonFieldsExitCodesAndAdminOperations() throws Exception {
     assertKept(OperatorSession.observe(directory), RecordRelease.SESSION);
+  }
+
+  @Test
+  void keepsSchemasQueuesMirrorsAndRestoresWorkingFromTheCommandLine() throws Exception {
+    assertKept(FeatureSession.observe(directory), RecordRelease.FEATURE_SESSION);
   }
 
   @Test

@@ -42,6 +42,18 @@ final class Operator implements AutoCloseable {
     return parse(shell.run(arguments(command, more)));
   }
 
+  /// Like [#peek], against the cluster.
+  List<JsonNode> peekCluster(String command) throws Exception {
+    return parse(shell.run(connected(command)));
+  }
+
+  /// Runs a command against the cluster, and notes all that it prints.
+  void noteOutput(String command) throws Exception {
+    CommandShell.Result result = shell.run(connected(command));
+    note(command, result);
+    facts.add("floe " + command + " prints " + result.output());
+  }
+
   /// Runs a command against the cluster in a process of its own.
   void pipeInto(String command, String input) throws Exception {
     try (FloeProcess process = FloeProcess.floe(connected(command))) {

@@ -30,6 +30,7 @@ public final class RecordRelease {
   static final String SESSION = "session.txt";
   static final String SLOW_SESSION = "session-slow.txt";
   static final String SECURED_SESSION = "session-secured.txt";
+  static final String FEATURE_SESSION = "session-features.txt";
   static final String MONITORING = "monitoring.txt";
   static final String PACKAGING = "packaging.txt";
   static final String OPENAPI = "openapi.yaml";
@@ -71,6 +72,10 @@ public final class RecordRelease {
     record(
         SLOW_SESSION, (scratch, file) -> Files.write(file, OperatorSession.observeSlow(scratch)));
     record(SECURED_SESSION, (scratch, file) -> Files.write(file, SecuredSession.observe(scratch)));
+    if (FeatureLevels.highest() >= 10) {
+      record(
+          FEATURE_SESSION, (scratch, file) -> Files.write(file, FeatureSession.observe(scratch)));
+    }
     record(MONITORING, (_, file) -> Files.write(file, MonitoringNames.observe()));
     record(PACKAGING, (scratch, file) -> Files.write(file, Packaging.observe(scratch)));
     record(OPENAPI, (_, file) -> Files.writeString(file, openApi()));

@@ -18,24 +18,23 @@ record Release(Path directory) {
   /// For `@MethodSource`.
   static final String ALL = "io.floe.compatibility.Release#all";
 
-  static final String ENDS_OR_ALL = "io.floe.compatibility.Release#endsOrAll";
+  static final String FOR_THIS_SUITE = "io.floe.compatibility.Release#forThisSuite";
 
   static final String WITH_INTERFACES = "io.floe.compatibility.Release#withInterfaces";
 
   static final String FIRST = "f4bb073f";
-  static final String LAST = "75b26814";
 
   /// Recorded refusals of input that is valid today. No working program relies on them.
   private static final Set<String> LIFTED_REFUSALS = Set.of("floe start --node-id 0 exits with 2");
 
-  /// The short test run leaves out the releases between the first and the last.
-  static List<Release> endsOrAll() throws IOException {
-    return all().stream()
-        .filter(
-            release ->
-                Boolean.getBoolean("floe.test.full")
-                    || List.of(FIRST, LAST).contains(release.toString()))
-        .toList();
+  /// The default suite has every release. The full suite adds the format versions between them.
+  static List<Release> forThisSuite() throws IOException {
+    return Boolean.getBoolean("floe.test.full") ? all() : withInterfaces();
+  }
+
+  /// Those of [#forThisSuite] that have this recording: at least one.
+  static List<Release> forThisSuiteWith(String name) throws IOException {
+    return having(forThisSuite(), name);
   }
 
   /// Leaves out the recordings that hold only stored data.
@@ -45,8 +44,12 @@ record Release(Path directory) {
 
   /// The releases that have this recording: at least one.
   static List<Release> with(String name) throws IOException {
+    return having(all(), name);
+  }
+
+  private static List<Release> having(List<Release> candidates, String name) {
     List<Release> releases =
-        all().stream().filter(release -> Files.exists(release.file(name))).toList();
+        candidates.stream().filter(release -> Files.exists(release.file(name))).toList();
     if (releases.isEmpty()) {
       throw new IllegalStateException("no release has " + name);
     }

@@ -2,11 +2,11 @@ package io.floe.compatibility;
 
 import static io.floe.compatibility.Fixture.select;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.floe.model.metadata.TopicNames;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,11 +23,15 @@ final class StoredBackupTest {
 
   @TempDir private Path directory;
 
+  /// The first release took no backups.
+  static List<Release> releases() throws IOException {
+    return Release.all().stream().filter(each -> !each.toString().equals(Release.FIRST)).toList();
+  }
+
   @ParameterizedTest
-  @MethodSource(Release.ALL)
+  @MethodSource("releases")
   void recoversEveryPartition(Release release) throws Exception {
     List<String> stored = Fixture.unpack(release.file(RecordRelease.THREE_STOPPED), directory);
-    assumeTrue(FeatureLevels.of(stored) >= 2, "this release takes no backups");
 
     List<String> recover = new ArrayList<>(List.of("cluster", "recover", "--node-id", "1"));
     recover.addAll(List.of("--data-dir", directory.resolve("new").toString()));

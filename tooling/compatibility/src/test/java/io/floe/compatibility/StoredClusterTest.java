@@ -64,7 +64,7 @@ final class StoredClusterTest {
   private final List<String> expected = new ArrayList<>();
 
   @ParameterizedTest
-  @MethodSource(Release.ENDS_OR_ALL)
+  @MethodSource(Release.FOR_THIS_SUITE)
   void opensOneNode(Release release) throws Exception {
     expected.addAll(Fixture.unpack(release.file(RecordRelease.ONE_NODE), directory));
     try (FloeProcess node = startOneNode(directory)) {
@@ -95,7 +95,6 @@ final class StoredClusterTest {
 
   @ParameterizedTest
   @MethodSource("tieredReleases")
-  @Tag("full")
   void opensATieredNode(Release release) throws Exception {
     try (FloeProcess node = startOneNode(directory, "--config", unpackTiered(release));
         KafkaClients kafka = new KafkaClients(node.awaitReady().path("kafka").asText())) {
@@ -108,7 +107,6 @@ final class StoredClusterTest {
 
   @ParameterizedTest
   @MethodSource("tieredReleases")
-  @Tag("full")
   void restoresFromAnObjectStore(Release release) throws Exception {
     String config = unpackTiered(release);
     Path restored = directory.resolve("restored");
@@ -136,7 +134,7 @@ final class StoredClusterTest {
   }
 
   static List<Release> tieredReleases() throws IOException {
-    return Release.with(RecordRelease.TIERED_NODE);
+    return Release.forThisSuiteWith(RecordRelease.TIERED_NODE);
   }
 
   /// Returns a configuration file that names the object store.
@@ -148,14 +146,14 @@ final class StoredClusterTest {
   }
 
   @ParameterizedTest
-  @MethodSource("threeNodeReleases")
+  @MethodSource(Release.FOR_THIS_SUITE)
   @Tag("full")
   void opensThreeStoppedNodes(Release release) throws Exception {
     openThreeNodes(release.file(RecordRelease.THREE_STOPPED));
   }
 
   @ParameterizedTest
-  @MethodSource("threeNodeReleases")
+  @MethodSource(Release.FOR_THIS_SUITE)
   void opensThreeKilledNodes(Release release) throws Exception {
     openThreeNodes(release.file(RecordRelease.THREE_KILLED));
   }
@@ -166,13 +164,6 @@ final class StoredClusterTest {
     assertThat(release.file(RecordRelease.ONE_NODE)).isNotEmptyFile();
     assertThat(release.file(RecordRelease.THREE_STOPPED)).isNotEmptyFile();
     assertThat(release.file(RecordRelease.THREE_KILLED)).isNotEmptyFile();
-  }
-
-  /// The short test run checks clusters of the first release only, which have the longest upgrade.
-  static List<Release> threeNodeReleases() throws IOException {
-    return Release.all().stream()
-        .filter(release -> IS_FULL || release.toString().equals(Release.FIRST))
-        .toList();
   }
 
   private void openThreeNodes(Path fixture) throws Exception {

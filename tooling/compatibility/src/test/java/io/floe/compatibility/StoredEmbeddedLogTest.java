@@ -21,13 +21,13 @@ final class StoredEmbeddedLogTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @MethodSource(Release.ENDS_OR_ALL)
+  @MethodSource(Release.FOR_THIS_SUITE)
   void opensAClosedLog(Release release) throws IOException {
     checkAndExtend(release.file(RecordRelease.EMBEDDED_CLOSED));
   }
 
   @ParameterizedTest
-  @MethodSource(Release.ENDS_OR_ALL)
+  @MethodSource(Release.FOR_THIS_SUITE)
   void opensALogThatWasNotClosed(Release release) throws IOException {
     checkAndExtend(release.file(RecordRelease.EMBEDDED_UNCLOSED));
   }

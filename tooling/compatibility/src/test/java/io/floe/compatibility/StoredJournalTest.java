@@ -17,7 +17,7 @@ final class StoredJournalTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @MethodSource(Release.ENDS_OR_ALL)
+  @MethodSource(Release.FOR_THIS_SUITE)
   void recoversEventsDeletionsAndSnapshots(Release release) throws IOException {
     List<String> stored = Fixture.unpack(release.file(RecordRelease.JOURNAL), directory);
     List<List<String>> entities = Fixture.select(stored, "entity");

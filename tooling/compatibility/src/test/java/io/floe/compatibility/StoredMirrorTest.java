@@ -16,18 +16,16 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.PolicyViolationException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A release's mirror opens with its topics in every state, and continues to copy.
-@Tag("full")
 final class StoredMirrorTest {
   @TempDir private Path directory;
 
   static List<Release> releases() throws IOException {
-    return Release.with(RecordRelease.MIRROR_NODES);
+    return Release.forThisSuiteWith(RecordRelease.MIRROR_NODES);
   }
 
   @ParameterizedTest

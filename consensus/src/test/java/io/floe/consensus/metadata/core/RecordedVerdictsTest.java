@@ -22,7 +22,8 @@ class RecordedVerdictsTest {
     "f4bb073f, INITIAL",
     "e1cfa2d8, TOPIC_SETTINGS",
     "d0963e88, SECURITY",
-    "f6c97e7d, COMPACTION"
+    "f6c97e7d, COMPACTION",
+    "cfd2a9e9, MIRRORS"
   })
   void judgesAndEncodesEveryCommandAsTheReleaseDid(String release, FeatureLevel level)
       throws IOException {
