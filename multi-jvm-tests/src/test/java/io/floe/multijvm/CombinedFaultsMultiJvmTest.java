@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// A short fault matrix: records and topic changes on one cluster, under faults of processes, the
-/// network and disks that follow each other closely. The full suite runs it with security on.
+/// network and disks that follow each other closely. The default suite kills the leader, isolates
+/// the next one and replaces a wiped node. The full suite has all steps, with security on.
 final class CombinedFaultsMultiJvmTest {
   private static final Duration QUIET = Duration.ofSeconds(1);
 
@@ -30,12 +31,12 @@ final class CombinedFaultsMultiJvmTest {
         List.of(
             new Schedule.Step(1, FaultKind.KILL_LEADER, QUIET, 0, DOWN),
             new Schedule.Step(2, FaultKind.ISOLATE_LEADER, QUIET, 0, HOLD),
-            new Schedule.Step(3, FaultKind.FAILED_SYNC, QUIET, 0, QUIET),
+            new Schedule.Step(3, FaultKind.DISK_WIPED, QUIET, 1, DOWN),
             new Schedule.Step(4, FaultKind.KILL_ALL, QUIET, 0, DOWN),
             new Schedule.Step(5, FaultKind.PAUSE, QUIET, 1, HOLD),
             new Schedule.Step(6, FaultKind.BIT_FLIP, QUIET, 2, DOWN),
-            new Schedule.Step(7, FaultKind.DISK_WIPED, QUIET, 1, DOWN));
-    Schedule schedule = new Schedule(1, steps.subList(0, Suite.scale(1, steps.size())));
+            new Schedule.Step(7, FaultKind.FAILED_SYNC, QUIET, 0, QUIET));
+    Schedule schedule = new Schedule(1, steps.subList(0, Suite.scale(3, steps.size())));
     NemesisRun.requireClean(
         fixture.withPartitions(
             options.withFaultyDisks().with("floe.metadata.replace-wiped-after", "5s")),

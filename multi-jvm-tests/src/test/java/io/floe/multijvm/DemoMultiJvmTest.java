@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// The first command of the README.
 final class DemoMultiJvmTest {
   @Test
-  @Tag("full")
   void killsANodeAndFindsEveryRecord() throws Exception {
     StartupCache.await();
     List<String> demo = List.of(Launcher.find().toString(), "demo", "--seconds", "2");

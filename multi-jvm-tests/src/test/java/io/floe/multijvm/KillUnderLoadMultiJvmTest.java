@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +19,6 @@ final class KillUnderLoadMultiJvmTest {
   @TempDir Path dataDir;
 
   @Test
-  @Tag("full")
   void keepsAckedRecordsOnceAndInOrderThroughKillsUnderLoad() throws Exception {
     long seed = Long.getLong("floe.seed", Suite.isFull() ? System.nanoTime() : 1);
     System.out.println("NOTE seed of the kills: -Dfloe.seed=" + seed);

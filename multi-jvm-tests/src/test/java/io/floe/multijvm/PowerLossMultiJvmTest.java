@@ -34,7 +34,6 @@ final class PowerLossMultiJvmTest {
   @TempDir Path temporary;
 
   @Test
-  @Tag("full")
   void keepsAckedRecordsWhenTheDiskLosesItsPowerUnderLoad() throws Throwable {
     cutPowerUnderLoad("ext4");
   }

@@ -14,11 +14,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Rights and quotas. Requests go to node 1 and topics are led by node 2, so they are forwarded.
-@Tag("full")
 final class AuthorizationTest {
   private final SecuredCluster cluster = SecuredCluster.shared();
 
