@@ -29,25 +29,17 @@ check_console() (
   "$CHECKOUT/services/http/node_modules/.bin/eslint" --config ../services/http/eslint.config.js src/test/js
 )
 
-# Starts the checks in the background, or says that they are skipped. Sets console_check.
-start_console_check() {
-  local obstacle
+# The checks as a job of `floe test`: runs them, or says that they are skipped.
+report_console_check() {
+  local obstacle output
   obstacle=$(console_check_obstacle)
   if [[ -n $obstacle ]]; then
     printf 'SKIPPED the checks of the web console: %s\n' "$obstacle"
-    return
-  fi
-  check_console >"$WORK_DIR/console.log" 2>&1 </dev/null 9>&- &
-  console_check=$!
-}
-
-# Waits for the checks, if they were started. Prints their output and fails if they did.
-await_console_check() {
-  [[ -n ${console_check:-} ]] || return 0
-  if ! wait "$console_check"; then
-    cat -- "$WORK_DIR/console.log" >&2
-    printf '[ERROR] the checks of the web console failed; to repeat them: ./floe dev console\n' >&2
+  elif output=$(check_console 2>&1); then
+    printf 'RESULT the web console passed tsc, ESLint and its unit tests\n'
+  else
+    printf '[ERROR] %s\n' "${output//$'\n'/$'\n'[ERROR] }" \
+      'the checks of the web console failed; to repeat them: ./floe dev console'
     return 1
   fi
-  printf 'RESULT the web console passed tsc, ESLint and its unit tests\n'
 }

@@ -12,7 +12,9 @@ Tasks for contributors; each prints the command that it runs.
   docs                    regenerate docs/reference/cli.md and configuration.md
   compile [MODULE]        compile, and check with Error Prone and NullAway; run no tests
   test MODULE [TEST]      tests of one module, or of one class or Class#method
-  retest MODULE           tests of one module as it was last built: one job of `floe test`
+  retest MODULE [--shard NAME]
+                          tests of one module as it was last built: one job of `floe test`
+  shards                  the shard of each test class
   processes [TEST]        tests with real processes (multi-jvm-tests)
   console                 type-check, lint and unit-test the web console (needs Node.js 20)
   sim [--raft|--cluster] --seed N
@@ -135,6 +137,7 @@ command_dev() {
       packaged_class_path
       printf '\n'
       ;;
+    shards) assign_all_classes ;;
     startup-cache) make_aot_cache ;;
     java) printf '%s\n' "$FOUND_JDK" ;;
     install-kcat) ensure_kcat ;;

@@ -211,18 +211,8 @@ ensure_kafka_clients() {
   fi
 }
 
-# Resolves Flink, Debezium and MirrorMaker into target/applications, each for a class path of its own,
-# and unpacks PostgreSQL, if that is allowed. Without them their tests are skipped.
-ensure_applications() {
-  [[ ${FLOE_NO_INSTALL:-0} != 1 ]] || return 0
-  local name
-  for name in flink debezium mirror-maker kafka-3; do
-    ensure_application "$name"
-  done
-  ensure_postgresql
-}
-
-# Resolves the jars of application $1, unless they are there.
+# Resolves the jars of application $1 into target/applications, for a class path of its own, unless
+# they are there. Without them its tests are skipped.
 ensure_application() {
   local pom=$CHECKOUT/multi-jvm-tests/src/test/applications/$1/pom.xml
   local home=$WORK_DIR/applications/$1 log=$WORK_DIR/install.log
@@ -243,7 +233,7 @@ ensure_application() {
 # system has none. Installing it would start a system service.
 ensure_postgresql() {
   local home=$WORK_DIR/postgresql
-  if compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || [[ -d $home ]] ||
+  if compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || [[ -d $home || ${FLOE_NO_INSTALL:-0} == 1 ]] ||
     ! command -v apt-get >/dev/null; then
     return 0
   fi

@@ -1,137 +1,99 @@
 # shellcheck shell=bash
-# `floe test`.
+# `floe test`: its options, and the default suite.
 # Sourced by ../floe.
-
-# The lines of Maven's log that are shown: test classes, failures, printed results.
-readonly test_lines='^\[ERROR\] .|^\[WARNING\] (Tests run|.*\.java:)|^\[INFO\] Tests run:|^(RESULT|SKIPPED)'
-
-# Most tests wait more than they compute, so more jobs than cores run at a time.
-readonly test_jobs_at_once=3
-
-# These jobs start first, in this order, so that no long one is left to run alone at the end.
-readonly long_test_jobs=(multi-jvm-tests checks actors gateway cli streams simulation
-  compatibility storage http spec consensus transport server format)
 
 test_usage() {
   cat <<'END'
-Usage: floe test [--full] [MAVEN OPTIONS]
+Usage: floe test [MAVEN OPTIONS]
+       floe test --full | --resume | --shard NAME... | --status
 
-Compiles everything, and then runs the tests of several modules at a time, with a short form of each
-kind: unit tests, simulations, model checks, and real processes under faults. No test is retried.
-Error Prone, NullAway and the format check run alongside, and so do the web console's checks if
-Node.js is installed.
+Without options, runs the default suite: it compiles everything, and then runs the tests of several
+modules at a time, with a short form of each kind: unit tests, simulations, model checks, and real
+processes under faults. No test is retried. Error Prone, NullAway and the format check run alongside,
+and so do the web console's checks if Node.js is installed.
 
-  --full    also run the long forms: more seeds, rounds and faults, and the tests tagged "full"
+The full suite has every test in its long form. It is divided into shards of at most 20 minutes, and
+each run of a shard adds a line to tooling/checks/results.tsv.
+
+  --full          run every shard
+  --resume        run the shards that have no pass for the current sources
+  --shard NAME    run this shard; may be repeated
+  --status        list the shards with their results; exits with 1 unless all have passed
 
 Examples:
   floe test
-  floe test --full
+  floe test --shard lint --shard storage
   floe dev test storage      (one module)
 END
 }
 
-# Runs a command as job $1: keeps its log, shows the lines that matter, and notes its outcome and time.
-run_logged() {
-  local name=$1 log=$WORK_DIR/test-logs/$1 status=0 seconds user system TIMEFORMAT='%0R %0U %0S'
-  shift
-  mkdir -p -- "$WORK_DIR/test-logs"
-  { time "$@" 2>&1 </dev/null 9>&-; } 2>"$log.time" | tee "$log.log" |
-    { grep --text --line-buffered -E "$test_lines" || true; } || status=1
-  read -r seconds user system <"$log.time"
-  printf '%-18s %-7s %5d s %5d s\n' "$name" "$([[ $status == 0 ]] && echo passed || echo FAILED)" \
-    "$seconds" "$((user + system))" >"$log.time"
-  return "$status"
-}
-
-# Runs the tests of module $1 as it was last built, or the format check. Maven tests a module only
-# after those that it depends on, so each job has a Maven of its own that skips all other tests.
-run_test_job() {
-  local job=$1 module classes checked goals=(surefire:test)
-  shift
-  if [[ $job == format ]]; then
-    if [[ " $* " != *' -Pfull '* ]] &&
-      checked=$(git -C "$CHECKOUT" rev-parse -q --verify \
-        "$(cat -- "$CHECKOUT/tooling/checks/checked-commit" 2>/dev/null)^{commit}" 2>/dev/null); then
-      set -- "-Dfloe.format.since=$checked" "$@"
-    fi
-    # The BOM has no parent, and so no formatter.
-    run_logged format run_maven spotless:check -pl '!tooling/bom' "$@"
-    return
-  fi
-  module=$(module_directory "$job") || return
-  job=${module##*/}
-  classes=$WORK_DIR/test-logs/$job.classes
-  [[ -d $CHECKOUT/$module/src/test/java ]] || fail "the module $job has no tests"
-  mkdir -p -- "$WORK_DIR/test-logs"
-  (cd -- "$CHECKOUT/$module/src/test/java" && find . -name '*Test.java' | cut -c 3-) >"$classes"
-  [[ $job != multi-jvm-tests ]] || goals+=(failsafe:integration-test failsafe:verify)
-  # The empty compile phase lets Maven find the other modules' classes.
-  FLOE_NO_BUILD=1 run_logged "$job" run_maven compile "${goals[@]}" -pl "$module" -am \
-    -Dmaven.main.skip -Dmaven.resources.skip "-Dsurefire.includesFile=$classes" "$@"
-}
-
-# Prints the names of all jobs but that of `model`, the long ones first.
-list_test_jobs() {
-  local module name
-  printf '%s\n' "${long_test_jobs[@]}"
-  while IFS= read -r module; do
-    name=${module##*/}
-    if [[ -d $CHECKOUT/$module/src/test/java && " model ${long_test_jobs[*]} " != *" $name "* ]]; then
-      printf '%s\n' "$name"
-    fi
-  done < <(list_module_directories)
-}
-
-print_test_times() {
-  printf '\n%-18s %-7s %7s %7s\n' job '' time CPU
-  sort -k 3,3nr "$WORK_DIR"/test-logs/*.time
-}
-
 command_test() {
-  local began=$SECONDS status=0 option options=()
-  for option in "$@"; do
-    case $option in
-      --full) option=-Pfull ;;
+  local mode=default names=() options=()
+  while [[ $# -gt 0 ]]; do
+    case $1 in
+      --full | -Pfull) [[ $mode != default ]] || mode=full ;;
+      --resume | --status) mode=${1#--} ;;
+      --shard=*) names+=("${1#*=}") ;;
+      --shard)
+        [[ $# -ge 2 ]] || fail "--shard needs a name; floe test --status lists them"
+        names+=("$2")
+        shift
+        ;;
       -pl* | --projects* | -rf* | --resume-from*)
         fail "floe test runs all modules; to test one: floe dev test MODULE"
         ;;
+      *) options+=("$1") ;;
     esac
-    options+=("$option")
+    shift
   done
-  set -- ${options[@]+"${options[@]}"}
-  find_jdk
-  lock_build
-  ensure_test_tools
-  if [[ " $* " == *' -Pfull '* ]]; then
-    ensure_mkfs
-    ensure_helm
-    ensure_seaweedfs
-    ensure_prometheus
-    ensure_chromium
-    ensure_kafka_clients
-    ensure_applications
+  if [[ $mode == default && ${#names[@]} == 0 ]]; then
+    run_default_suite ${options[@]+"${options[@]}"}
+    return
   fi
-  rm -rf -- "$WORK_DIR/test-logs"
+  # An option could leave tests out, and the record would not show it.
+  [[ ${#options[@]} == 0 ]] ||
+    fail "the full suite takes no Maven options, but got ${options[0]@Q}" \
+      "set them in MAVEN_OPTS, or run one test: floe dev test MODULE CLASS"
+  command_shards "$mode" ${names[@]+"${names[@]}"}
+}
+
+# Compiles and packages all modules with their tests.
+build_for_tests() {
   touch -- "$WORK_DIR/floe.stamp.new"
   printf '+ mvn verify -DskipTests%s\n' "${*:+ $*}" >&2
   run_logged compile run_maven verify -T 2 -DskipTests "$@" ||
-    fail "the build failed; the whole log is in $WORK_DIR/test-logs/compile.log"
+    fail "the build failed; the whole log is in $TEST_LOGS/compile.log"
   # The tests start nodes through this script while it holds the build lock.
   export FLOE_NO_BUILD=1
-  start_console_check
-  # One job runs alone, since Mavens that download the same test runner can damage it.
-  run_test_job model "$@" || status=1
   run_logged startup-cache make_aot_cache
   mv -- "$WORK_DIR/floe.stamp.new" "$WORK_DIR/floe.stamp"
-  list_test_jobs |
-    xargs -P "$test_jobs_at_once" -I '{job}' "$CHECKOUT/floe" dev retest '{job}' "$@" 9>&- || status=1
-  await_console_check || status=1
+}
+
+# Fails if a test that the default suite must always have is not among those that ran.
+check_required_tests() {
+  local missing
+  missing=$(sed '/^#/d; /^$/d' "$CHECKOUT/tooling/checks/required-tests.txt" |
+    grep -vFxf <(list_test_cases | sed 's/^[^\t]*\.//; s/\t/#/; s/[^A-Za-z0-9_#].*//')) || return 0
+  printf '[ERROR] the default suite must run these tests of tooling/checks/required-tests.txt: %s\n' \
+    "${missing//$'\n'/ }"
+  return 1
+}
+
+run_default_suite() {
+  local began=$SECONDS status=0
+  find_jdk
+  lock_build
+  ensure_test_tools
+  rm -rf -- "$TEST_LOGS"
+  build_for_tests "$@"
+  # One job runs alone, since Mavens that download the same test runner can damage it.
+  run_test_job model "$@" || status=1
+  list_test_jobs | run_test_jobs "$@" || status=1
   print_test_times
-  [[ $status == 0 ]] ||
-    fail "tests failed after $((SECONDS - began)) s; the logs are in $WORK_DIR/test-logs"
-  awk '/^\[(INFO|WARNING)\] Tests run:.*[0-9]$/ { gsub(",", ""); run += $4; skipped += $10 }
-       END { printf "%d tests passed", run - skipped
-             if (skipped) printf ", %d skipped", skipped }' \
-    "$WORK_DIR"/test-logs/*.log
-  printf ' in %d s\n' "$((SECONDS - began))"
+  check_required_tests || status=1
+  list_test_cases | awk -F '\t' '$3 == "skipped" { printf "SKIPPED %s#%s: %s\n", $1, $2, $4 }'
+  list_test_cases | awk -F '\t' '{ count[$3]++ }
+    END { printf "%d passed, %d failed, %d skipped\n", count["passed"], count["failed"], count["skipped"] }'
+  [[ $status == 0 ]] || fail "tests failed after $((SECONDS - began)) s; the logs are in $TEST_LOGS"
+  printf 'The default suite passed in %d s.\n' "$((SECONDS - began))"
 }

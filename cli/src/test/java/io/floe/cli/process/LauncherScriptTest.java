@@ -337,6 +337,9 @@ final class LauncherScriptTest {
       Files.createDirectories(root.resolve(module + "/src/test/java"));
     }
     Map<String, String> environment = Map.of("JAVA_HOME", jdk.toString(), "FLOE_NO_INSTALL", "1");
+    String awk = "tooling/checks/test-cases.awk";
+    write("checkout/" + awk, Files.readString(Launcher.home().resolve(awk)));
+    write("checkout/tooling/checks/required-tests.txt", "# None.\n");
 
     assertThat(start(environment, "test").result().exitCode()).isZero();
     for (String module : modules) {
@@ -345,6 +348,12 @@ final class LauncherScriptTest {
           .hasSize(1);
     }
 
+    write("checkout/tooling/checks/required-tests.txt", "DemoTest#runs\n");
+    Result without = start(environment, "test").result();
+    assertThat(without.exitCode()).isEqualTo(1);
+    assertThat(without.out()).contains("must run these tests", "DemoTest#runs");
+
+    write("checkout/tooling/checks/required-tests.txt", "");
     write("fakes/failing", "-pl libraries/embedded ");
     Result result = start(environment, "test").result();
     assertThat(result.exitCode()).isEqualTo(1);
