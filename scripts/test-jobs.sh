@@ -103,7 +103,8 @@ run_module_tests() {
   rm -rf -- "$CHECKOUT/$module"/target/{surefire,failsafe}-reports
   # The empty compile phase lets Maven find the other modules' classes.
   FLOE_NO_BUILD=1 run_logged "$job" run_maven compile "${goals[@]}" -pl "$module" -am \
-    -Dmaven.main.skip -Dmaven.resources.skip "-Dsurefire.includesFile=$classes" "$@" || status=1
+    -Dmaven.main.skip -Dmaven.resources.skip -Dfloe.test.packaged=true \
+    "-Dsurefire.includesFile=$classes" "$@" || status=1
   { cat -- "$CHECKOUT/$module"/target/{surefire,failsafe}-reports/TEST-*.xml 2>/dev/null || true; } |
     awk -f "$CHECKOUT/tooling/checks/test-cases.awk" >"$TEST_LOGS/$job.cases"
   return "$status"

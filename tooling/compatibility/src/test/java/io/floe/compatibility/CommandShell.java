@@ -34,6 +34,15 @@ final class CommandShell implements AutoCloseable {
     throw new AssertionError("the JVM ended during " + arguments + "\n" + process.errors());
   }
 
+  /// Runs a command that must succeed, and returns its standard output.
+  List<String> runOrFail(List<String> arguments) throws Exception {
+    Result result = run(arguments);
+    if (result.exitCode() != 0) {
+      throw new AssertionError("floe " + arguments + " failed:\n" + process.errors());
+    }
+    return result.output();
+  }
+
   @Override
   public void close() throws IOException {
     process.close();

@@ -13,11 +13,6 @@ import java.util.TreeSet;
 /// then restores the node from its object store. Besides exit codes and JSON fields, it notes the
 /// records that each feature returns.
 final class FeatureSession {
-  private static final String ORDER =
-      """
-      {"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}%s]}
-      """;
-
   private final Path directory;
   private final Operator floe;
 
@@ -76,7 +71,12 @@ final class FeatureSession {
   }
 
   private String schemaFile(String name, String moreFields) throws IOException {
-    return Files.writeString(directory.resolve(name), ORDER.formatted(moreFields)).toString();
+    String schema =
+        """
+        {"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}%s]}
+        """
+            .formatted(moreFields);
+    return Files.writeString(directory.resolve(name), schema).toString();
   }
 
   private void useSchemas() throws Exception {

@@ -33,6 +33,7 @@ final class MirrorFixture implements AutoCloseable {
 
   private final FloeProcess source;
   private final FloeProcess standby;
+  private final CommandShell shell = new CommandShell();
 
   MirrorFixture(Path directory) throws IOException {
     source = start(directory.resolve("source"));
@@ -63,8 +64,8 @@ final class MirrorFixture implements AutoCloseable {
     return standby.awaitReady().path("kafka").asText();
   }
 
-  static String floe(String bootstrap, String line) throws Exception {
-    return String.join("\n", FloeProcess.run(List.of((line + " -b " + bootstrap).split(" ", -1))));
+  String floe(String bootstrap, String line) throws Exception {
+    return String.join("\n", shell.runOrFail(Operator.arguments(line, "-b", bootstrap)));
   }
 
   String mirror(String command, String arguments) throws Exception {
@@ -95,7 +96,7 @@ final class MirrorFixture implements AutoCloseable {
       Await.result(
           source.admin().alterConsumerGroupOffsets(GROUP, Map.of(partition, commit)).all());
       contents.add(ClusterContents.commitLine(GROUP, partition, commit));
-      floe(nodes.source(), "acl allow --user app --operation read --topic " + MIRRORED);
+      nodes.floe(nodes.source(), "acl allow --user app --operation read --topic " + MIRRORED);
 
       nodes.mirror(
           "create", "--topics .+ --exclude tmp.* --acls --rate 10MiB --source " + nodes.source());
@@ -170,6 +171,7 @@ final class MirrorFixture implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    shell.close();
     standby.close();
     source.close();
   }

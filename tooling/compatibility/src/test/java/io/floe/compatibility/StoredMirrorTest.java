@@ -46,7 +46,7 @@ final class StoredMirrorTest {
           .contains("topics .+ without tmp.*, groups .*, ACLs, at most 10.0 MiB a second")
           .doesNotContain("no node answers")
           .contains("topic failed: it was deleted");
-      assertThat(MirrorFixture.floe(nodes.standby(), "acl list")).contains(GRANT);
+      assertThat(nodes.floe(nodes.standby(), "acl list")).contains(GRANT);
       assertThatThrownBy(() -> MirrorFixture.send(standby, MIRRORED, "refused"))
           .hasCauseInstanceOf(PolicyViolationException.class);
 
@@ -60,7 +60,7 @@ final class StoredMirrorTest {
       nodes.mirror("promote", MIRRORED);
       assertThat(records(standby, expected)).contains(added);
       assertThat(offsets(standby)).isEqualTo(moved);
-      assertThat(MirrorFixture.floe(nodes.standby(), "acl list")).doesNotContain(GRANT);
+      assertThat(nodes.floe(nodes.standby(), "acl list")).doesNotContain(GRANT);
     }
   }
 
