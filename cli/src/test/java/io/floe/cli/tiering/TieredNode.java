@@ -1,5 +1,6 @@
 package io.floe.cli.tiering;
 
+import static com.typesafe.config.ConfigFactory.parseString;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.Caller;
@@ -49,8 +50,20 @@ final class TieredNode extends InProcessCluster {
   final Path store;
 
   TieredNode(Path store) {
-    super(1, Settings.parse(settings(store)));
+    this(store, 1, Settings.parse(""));
+  }
+
+  /// @param more settings that take precedence; a node reads them at each start
+  TieredNode(Path store, int size, Settings more) {
+    super(size, (id, files) -> more.of(id, files).withFallback(parseString(settings(store))));
     this.store = store;
+  }
+
+  /// Node 1 with a peer, both running.
+  static TieredNode withPeer(Path store) {
+    TieredNode nodes = new TieredNode(store, 2, Settings.parse(""));
+    nodes.form();
+    return nodes;
   }
 
   static String settings(Path store) {

@@ -1,0 +1,36 @@
+package io.floe.cli;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A finished run of the `floe` command. It gets a JVM of its own, because commands write to the
+/// file descriptor of standard output.
+public record CommandRun(int exitCode, String out, String err) {
+  /// @param directory takes the files with the output
+  public static CommandRun of(Path directory, String... arguments)
+      throws IOException, InterruptedException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Dstderr.encoding=UTF-8",
+                Floe.class.getName()));
+    command.addAll(List.of(arguments));
+    Path out = Files.createTempFile(directory, "out", null);
+    Path err = Files.createTempFile(directory, "err", null);
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile());
+    builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+    Process process = builder.start();
+    try {
+      return new CommandRun(process.waitFor(), Files.readString(out), Files.readString(err));
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+}
