@@ -4,10 +4,12 @@ import static io.floe.testsupport.Waits.eventually;
 import static io.floe.testsupport.Waits.get;
 import static io.floe.testsupport.Waits.pause;
 
+import io.floe.testsupport.log.ScriptedShareGroups;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Queue;
@@ -60,6 +62,13 @@ final class ReactiveStreamsTckTest extends StreamFixture {
   Stream<DynamicTest> aPartitionedSourceIsAPublisher() {
     log.create(TOPIC, RECORDS);
     return tests(PublisherVerificationRules.class, new Partitioned());
+  }
+
+  @TestFactory
+  Stream<DynamicTest> aShareSourceIsAPublisher() {
+    log.create(TOPIC, 1);
+    log.groups.shares.isEndless = true;
+    return tests(PublisherVerificationRules.class, new ShareSources());
   }
 
   @TestFactory
@@ -138,6 +147,30 @@ final class ReactiveStreamsTckTest extends StreamFixture {
         createFailedPublisher() {
       return publish(
           Consumer.plainPartitionedSource(consumer(), Subscriptions.topics("nowhere")), 1);
+    }
+  }
+
+  private final class ShareSources extends Publishers<ShareMessage<String, String>> {
+
+    @Override
+    public Publisher<ShareMessage<String, String>> createPublisher(long elements) {
+      return publisher("workers", elements);
+    }
+
+    /// The kit expects the failure without demand, and only the join needs none.
+    @Override
+    public Publisher<ShareMessage<String, String>> createFailedPublisher() {
+      return publisher(ScriptedShareGroups.REFUSED_GROUP, 1);
+    }
+
+    /// The kit acknowledges nothing, so a member that ends must not wait for that.
+    private Publisher<ShareMessage<String, String>> publisher(String group, long elements) {
+      ConsumerSettings<String, String> settings = consumer().withGroupId(group);
+      return publish(
+          ShareConsumer.source(
+              settings.withGroup(settings.group().withStopTimeout(Duration.ZERO)),
+              Subscriptions.topics(TOPIC)),
+          elements);
     }
   }
 

@@ -11,7 +11,10 @@ import io.floe.api.log.PartitionLog;
 import io.floe.api.share.AcquiredRecords;
 import io.floe.api.share.ShareSession;
 import io.floe.model.PartitionId;
+import io.floe.model.batch.BatchBuilder;
+import io.floe.model.batch.Compression;
 import io.floe.model.share.Acknowledgement;
+import io.floe.model.share.AcquiredRange;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -19,11 +22,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Share groups without state, which record the calls. A member gets partition 0 of its topics, and
-/// every acquisition returns [#acquisition].
+/// every acquisition returns [#acquisition], unless [#isEndless] is set.
 public final class ScriptedShareGroups implements ShareGroups {
   public static final int LOCK_MILLIS = 30_000;
+
+  /// The id of a group that no member can join.
+  public static final String REFUSED_GROUP = "refused";
+
   private static final int HEARTBEAT_MILLIS = 20;
 
   public volatile boolean isMemberFenced;
@@ -38,8 +46,15 @@ public final class ScriptedShareGroups implements ShareGroups {
   public volatile CompletableFuture<AcquiredRecords> acquisition =
       CompletableFuture.completedFuture(AcquiredRecords.NONE);
 
+  /// Whether each session acquires as many records as it asks for, at consecutive offsets from 0.
+  public volatile boolean isEndless;
+
   @Override
   public CompletionStage<Membership> heartbeat(Caller caller, GroupHeartbeat heartbeat) {
+    if (heartbeat.groupId().equals(REFUSED_GROUP)) {
+      return CompletableFuture.failedStage(
+          new GroupException(GroupError.INVALID_REQUEST, "refused"));
+    }
     if (heartbeat.memberEpoch() == 0) {
       joins.incrementAndGet();
       isMemberFenced = false;
@@ -58,6 +73,7 @@ public final class ScriptedShareGroups implements ShareGroups {
   @Override
   public ShareSession open(Caller caller, String groupId, String memberId) {
     openSessions.incrementAndGet();
+    AtomicLong nextOffset = new AtomicLong();
     return new ShareSession() {
       @Override
       public int lockMillis() {
@@ -68,7 +84,10 @@ public final class ScriptedShareGroups implements ShareGroups {
       public CompletionStage<AcquiredRecords> acquire(
           PartitionId partition, int recordsMax, boolean completesBatch, int bytesMax) {
         acquisitions.add(bytesMax);
-        return acquisition;
+        return isEndless
+            ? CompletableFuture.completedStage(
+                numbered(nextOffset.getAndAdd(recordsMax), recordsMax))
+            : acquisition;
       }
 
       @Override
@@ -94,5 +113,12 @@ public final class ScriptedShareGroups implements ShareGroups {
         openSessions.decrementAndGet();
       }
     };
+  }
+
+  private static AcquiredRecords numbered(long from, int count) {
+    BatchBuilder batch = NumberedBatches.builder(Compression.NONE).begin(from);
+    return new AcquiredRecords(
+        List.of(new AcquiredRange(from, from + count - 1, 1)),
+        NumberedBatches.of(batch, from, from + count, _ -> 1));
   }
 }
