@@ -130,7 +130,7 @@ record ShareGroupReport(
       table.row(
           row.topic(),
           Integer.toString(row.partition()),
-          Objects.toString(row.committedOffset(), "-"),
+          Objects.toString(row.committedOffset(), isStateUnknown(row) ? "?" : "-"),
           Objects.toString(row.endOffset(), "?"),
           Objects.toString(row.lagRecords(), "?"),
           GroupCommand.Describe.behind(millis(row.lagSeconds())),
@@ -143,6 +143,11 @@ record ShareGroupReport(
     return table;
   }
 
+  /// A partition in which the group has no start offset has a lag of 0.
+  private static boolean isStateUnknown(GroupJson.Offset row) {
+    return row.committedOffset() == null && row.lagRecords() == null;
+  }
+
   private static String count(GroupJson.Offset row, Function<QueueJson, @Nullable Integer> field) {
     QueueJson queue = row.queue();
     return queue == null
@@ -153,6 +158,12 @@ record ShareGroupReport(
   private List<String> problems() {
     List<String> problems = new ArrayList<>();
     for (GroupJson.Offset row : partitions) {
+      if (isStateUnknown(row)) {
+        problems.add(
+            "  "
+                + name(row)
+                + ": its share coordinator is unavailable, so start and lag are unknown");
+      }
       QueueJson queue = row.queue();
       if (queue != null && queue.problem() != null) {
         problems.add("  " + name(row) + ": " + queue.problem());

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -40,6 +41,7 @@ import org.apache.kafka.server.share.persister.ReadShareGroupStateSummaryResult;
 import org.apache.kafka.server.share.persister.TopicData;
 import org.apache.kafka.server.share.persister.WriteShareGroupStateParameters;
 import org.apache.kafka.server.share.persister.WriteShareGroupStateResult;
+import org.jspecify.annotations.Nullable;
 
 /// Lets Kafka's group coordinator initialize, summarize and delete the states of share partitions.
 /// It sends one request to each partition of the state topic, and repeats it for some seconds while
@@ -85,7 +87,8 @@ final class SharePersister implements Persister {
             },
             PartitionErrorData::errorCode)
         .thenApply(
-            topics -> new InitializeShareGroupStateResult.Builder().setTopicsData(topics).build());
+            sent ->
+                new InitializeShareGroupStateResult.Builder().setTopicsData(sent.all()).build());
   }
 
   @Override
@@ -113,9 +116,11 @@ final class SharePersister implements Persister {
             },
             PartitionErrorData::errorCode)
         .thenApply(
-            topics -> new DeleteShareGroupStateResult.Builder().setTopicsData(topics).build());
+            sent -> new DeleteShareGroupStateResult.Builder().setTopicsData(sent.all()).build());
   }
 
+  /// Fails with [PartialSummaryException] if a coordinator stays unavailable. With an error for
+  /// only its partitions, Kafka would show them as never read.
   @Override
   public CompletableFuture<ReadShareGroupStateSummaryResult> readSummary(
       ReadShareGroupStateSummaryParameters parameters) {
@@ -141,7 +146,30 @@ final class SharePersister implements Persister {
             },
             PartitionStateSummaryData::errorCode)
         .thenApply(
-            topics -> new ReadShareGroupStateSummaryResult.Builder().setTopicsData(topics).build());
+            sent -> {
+              var result =
+                  new ReadShareGroupStateSummaryResult.Builder()
+                      .setTopicsData(sent.answered())
+                      .build();
+              Throwable failure = sent.failure();
+              if (failure != null) {
+                throw new PartialSummaryException(failure, parameters, result);
+              }
+              return result;
+            });
+  }
+
+  /// What the coordinators have answered.
+  ///
+  /// @param failure null unless one of them stayed unavailable
+  private record Responses<R extends PartitionInfoData>(
+      List<TopicData<R>> answered, @Nullable Throwable failure) {
+    List<TopicData<R>> all() {
+      if (failure != null) {
+        throw new CompletionException(failure);
+      }
+      return answered;
+    }
   }
 
   /// One request to a partition of the state topic.
@@ -150,9 +178,8 @@ final class SharePersister implements Persister {
     CompletableFuture<List<TopicData<R>>> send(PartitionId target, List<TopicData<P>> topics);
   }
 
-  /// Fails if a coordinator stays unavailable: Kafka would show its partitions as never read.
   private <P extends PartitionIdData, R extends PartitionInfoData>
-      CompletableFuture<List<TopicData<R>>> send(
+      CompletableFuture<Responses<R>> send(
           GroupTopicPartitionData<P> all, Request<P, R> request, ToIntFunction<R> errorOf) {
     long deadlineNanos = System.nanoTime() + RETRYING_NANOS;
     return stateTopic
@@ -166,7 +193,14 @@ final class SharePersister implements Persister {
                           parts.add(
                               repeat(() -> request.send(target, topics), errorOf, deadlineNanos)));
               return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
-                  .thenApply(_ -> merge(parts.stream().flatMap(part -> part.join().stream())));
+                  .handle(
+                      (_, failure) ->
+                          new Responses<>(
+                              merge(
+                                  parts.stream()
+                                      .filter(part -> !part.isCompletedExceptionally())
+                                      .flatMap(part -> part.join().stream())),
+                              failure == null ? null : Errors.maybeUnwrapException(failure)));
             });
   }
 

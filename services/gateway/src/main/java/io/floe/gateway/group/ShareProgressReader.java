@@ -4,7 +4,6 @@ import io.floe.api.group.GroupPartition;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicRecord;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -17,20 +16,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData.PartitionData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData.ReadStateSummaryData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.server.share.persister.PartitionStateSummaryData;
 import org.apache.kafka.server.share.persister.ReadShareGroupStateSummaryParameters;
-import org.apache.kafka.server.share.persister.ReadShareGroupStateSummaryResult;
+import org.apache.kafka.server.share.persister.TopicData;
 import org.jspecify.annotations.Nullable;
 
 /// Reads how far share groups are, which the share coordinators store.
 ///
 /// The group coordinator names a group's partitions. Their states are then read directly, because
-/// its response has no start offset for a partition whose leader is down.
+/// its response has no start offset for a partition whose leader is down. The partitions of a share
+/// coordinator that is down stay unknown.
 ///
 /// Thread-safety: any thread that may block.
 final class ShareProgressReader {
@@ -56,70 +58,88 @@ final class ShareProgressReader {
   }
 
   StoredGroup read(StoredGroup group, MetadataState state, long deadlineNanos) {
-    String id = group.roster().id();
-    DescribeShareGroupOffsetsResponseGroup listed = await(() -> partitions(id), deadlineNanos);
-    if (listed == null || listed.errorCode() != Errors.NONE.code()) {
+    Summary summary = await(() -> summary(group.roster().id(), state), deadlineNanos);
+    if (summary == null) {
       return group;
     }
     SortedMap<String, SortedMap<Integer, Long>> offsets = new TreeMap<>();
     group.offsets().keySet().forEach(assigned -> offsets.put(assigned, new TreeMap<>()));
-    Map<Uuid, String> names = new HashMap<>();
     Set<GroupPartition> unreadable = new HashSet<>();
-    var request = new ReadShareGroupStateSummaryRequestData().setGroupId(id);
-    for (var ofTopic : listed.topics()) {
-      TopicRecord topic = state.topic(ofTopic.topicName());
-      if (topic == null || !MetadataImages.uuid(topic.id()).equals(ofTopic.topicId())) {
-        continue;
+    for (var ofTopic : summary.requested().groupTopicPartitionData().topicsData()) {
+      TopicRecord topic = state.topic(MetadataImages.topicId(ofTopic.topicId()));
+      if (topic != null) {
+        offsets.put(topic.name(), new TreeMap<>());
+        ofTopic.partitions().stream()
+            .filter(each -> topic.partition(each.partition()) != null)
+            .forEach(each -> unreadable.add(new GroupPartition(topic.name(), each.partition())));
       }
-      List<ReadShareGroupStateSummaryRequestData.PartitionData> partitions = new ArrayList<>();
-      for (var partition : ofTopic.partitions()) {
-        int index = partition.partitionIndex();
-        if (topic.partition(index) != null) {
-          unreadable.add(new GroupPartition(topic.name(), index));
-          partitions.add(
-              new ReadShareGroupStateSummaryRequestData.PartitionData().setPartition(index));
-        }
-      }
-      names.put(ofTopic.topicId(), topic.name());
-      offsets.put(topic.name(), new TreeMap<>());
-      request
-          .topics()
-          .add(
-              new ReadShareGroupStateSummaryRequestData.ReadStateSummaryData()
-                  .setTopicId(ofTopic.topicId())
-                  .setPartitions(partitions));
     }
     Map<GroupPartition, Integer> finished = new HashMap<>();
-    ReadShareGroupStateSummaryResult states =
-        unreadable.isEmpty() ? null : await(() -> summaries(request), deadlineNanos);
-    if (states != null) {
-      for (var ofTopic : states.topicsData()) {
-        String name = Objects.requireNonNull(names.get(ofTopic.topicId()));
-        for (var summary : ofTopic.partitions()) {
-          GroupPartition partition = new GroupPartition(name, summary.partition());
-          if (summary.errorCode() == Errors.NONE.code()
-              && unreadable.remove(partition)
-              && summary.startOffset() >= 0) {
-            Objects.requireNonNull(offsets.get(name)).put(partition.index(), summary.startOffset());
-            finished.put(partition, Math.max(0, summary.deliveryCompleteCount()));
-          }
+    for (var ofTopic : summary.answered()) {
+      TopicRecord topic = state.topic(MetadataImages.topicId(ofTopic.topicId()));
+      if (topic == null) {
+        continue;
+      }
+      for (var stored : ofTopic.partitions()) {
+        GroupPartition partition = new GroupPartition(topic.name(), stored.partition());
+        if (stored.errorCode() == Errors.NONE.code()
+            && unreadable.remove(partition)
+            && stored.startOffset() >= 0) {
+          Objects.requireNonNull(offsets.get(topic.name()))
+              .put(partition.index(), stored.startOffset());
+          finished.put(partition, Math.max(0, stored.deliveryCompleteCount()));
         }
       }
     }
     return new StoredGroup(group.roster(), offsets, new ShareProgress(finished, unreadable, true));
   }
 
-  private CompletableFuture<DescribeShareGroupOffsetsResponseGroup> partitions(String id) {
+  /// All partitions of a group, and the states of those whose share coordinator has responded.
+  private record Summary(
+      ReadShareGroupStateSummaryParameters requested,
+      List<TopicData<PartitionStateSummaryData>> answered) {}
+
+  private CompletableFuture<Summary> summary(String id, MetadataState state) {
     return groups
         .service()
         .describeShareGroupAllOffsets(
             GroupReader.context(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS),
-            new DescribeShareGroupOffsetsRequestGroup().setGroupId(id).setTopics(null));
+            new DescribeShareGroupOffsetsRequestGroup().setGroupId(id).setTopics(null))
+        .thenCompose(listed -> states(request(id, listed, state)))
+        .exceptionallyCompose(
+            failure ->
+                Errors.maybeUnwrapException(failure) instanceof PartialSummaryException partial
+                    ? CompletableFuture.completedFuture(
+                        new Summary(partial.requested, partial.answered.topicsData()))
+                    : CompletableFuture.failedFuture(failure));
   }
 
-  private CompletableFuture<ReadShareGroupStateSummaryResult> summaries(
-      ReadShareGroupStateSummaryRequestData request) {
-    return groups.persister().readSummary(ReadShareGroupStateSummaryParameters.from(request));
+  /// Names the listed partitions that exist.
+  private static ReadShareGroupStateSummaryParameters request(
+      String id, DescribeShareGroupOffsetsResponseGroup listed, MetadataState state) {
+    Errors.forCode(listed.errorCode()).maybeThrow();
+    var request = new ReadShareGroupStateSummaryRequestData().setGroupId(id);
+    for (var ofTopic : listed.topics()) {
+      TopicRecord topic = state.topic(MetadataImages.topicId(ofTopic.topicId()));
+      if (topic != null) {
+        var data = new ReadStateSummaryData().setTopicId(ofTopic.topicId());
+        ofTopic.partitions().stream()
+            .filter(each -> topic.partition(each.partitionIndex()) != null)
+            .map(each -> new PartitionData().setPartition(each.partitionIndex()))
+            .forEach(data.partitions()::add);
+        request.topics().add(data);
+      }
+    }
+    return ReadShareGroupStateSummaryParameters.from(request);
+  }
+
+  private CompletableFuture<Summary> states(ReadShareGroupStateSummaryParameters request) {
+    return request.groupTopicPartitionData().topicsData().isEmpty()
+        ? CompletableFuture.completedFuture(new Summary(request, List.of()))
+        : groups
+            .persister()
+            .readSummary(request)
+            .thenApply(result -> new Summary(request, result.topicsData()));
   }
 
   /// Null if the request fails or is late. It is not sent after the deadline.
