@@ -111,6 +111,14 @@ ensure_mkfs() {
   command -v mkfs.btrfs >/dev/null || install_package btrfs-progs btrfs-progs || true
 }
 
+# Installs what compiles a C program against liburing, if that is allowed. Without it the check of the
+# io_uring constants against the headers is skipped.
+ensure_c_headers() {
+  local install_command=''
+  command -v gcc >/dev/null || install_package gcc gcc || true
+  [[ -f /usr/include/liburing.h ]] || install_package liburing-dev liburing-devel || true
+}
+
 # Installs the package $3 from conda-forge into target/$2, unless its program $1 is installed, or
 # micromamba is missing or not allowed. Without the program its tests are skipped.
 ensure_conda_program() {

@@ -77,7 +77,7 @@ install_shard_tools() {
   for tool in $(shard_values "$1" tools); do
     case $tool in
       mkfs | helm | seaweedfs | prometheus | chromium | postgresql) "ensure_$tool" || true ;;
-      kafka-clients) ensure_kafka_clients || true ;;
+      c-headers | kafka-clients) "ensure_${tool/-/_}" || true ;;
       *) ensure_application "$tool" || true ;;
     esac
   done
@@ -93,9 +93,8 @@ build_for_shards() {
   rm -f -- "$stamp"
   printf '%s\n' "$1" >"$stamp.new"
   TEST_LOGS=$WORK_DIR/test-logs/build
-  build_for_tests
-  # This downloads the test runner, which several Mavens at once can damage. A shard reports failures.
-  run_test_job model >/dev/null || true
+  # The shard that has the tests of `model` records their failures.
+  build_for_tests || true
   mv -- "$stamp.new" "$stamp"
 }
 

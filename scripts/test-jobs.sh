@@ -12,8 +12,8 @@ readonly test_lines='^\[ERROR\] .|^\[WARNING\] (Tests run|.*\.java:)|^\[INFO\] T
 readonly test_jobs_at_once=3
 
 # These jobs start first, in this order, so that no long one is left to run alone at the end.
-readonly long_test_jobs=(multi-jvm-tests checks compatibility actors gateway cli streams simulation
-  storage http spec consensus transport server format console)
+readonly long_test_jobs=(checks compatibility multi-jvm-tests cli simulation http actors storage
+  gateway spec embedded consensus transport streams console schemas server format)
 
 # Runs a command as job $1: keeps its log, shows the lines that matter, and notes its outcome and time.
 run_logged() {
@@ -59,7 +59,7 @@ run_test_job() {
   case $job in
     format) run_logged format check_format "$@" ;;
     console) run_logged console report_console_check ;;
-    planted-bugs) run_logged planted-bugs check_planted_bugs ;;
+    planted-bugs) run_logged planted-bugs check_planted_bugs || { cat -- "$TEST_LOGS/$job.log"; return 1; } ;;
     *) run_module_tests "$job" "$shard" "$@" ;;
   esac
 }

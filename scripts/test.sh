@@ -57,16 +57,22 @@ command_test() {
   command_shards "$mode" ${names[@]+"${names[@]}"}
 }
 
-# Compiles and packages all modules with their tests.
+# Compiles and packages all modules with their tests, and runs the job of `model`. Exits if the build
+# fails, and returns that job's status.
 build_for_tests() {
+  local model
   touch -- "$WORK_DIR/floe.stamp.new"
   printf '+ mvn verify -DskipTests%s\n' "${*:+ $*}" >&2
   run_logged compile run_maven verify -T 2 -DskipTests "$@" ||
     fail "the build failed; the whole log is in $TEST_LOGS/compile.log"
   # The tests start nodes through this script while it holds the build lock.
   export FLOE_NO_BUILD=1
+  # One job runs before the others, since Mavens that download the same test runner can damage it.
+  run_test_job model "$@" &
+  model=$!
   run_logged startup-cache make_aot_cache
   mv -- "$WORK_DIR/floe.stamp.new" "$WORK_DIR/floe.stamp"
+  wait "$model"
 }
 
 # Fails if a test that the default suite must always have is not among those that ran.
@@ -85,9 +91,7 @@ run_default_suite() {
   lock_build
   ensure_test_tools
   rm -rf -- "$TEST_LOGS"
-  build_for_tests "$@"
-  # One job runs alone, since Mavens that download the same test runner can damage it.
-  run_test_job model "$@" || status=1
+  build_for_tests "$@" || status=1
   list_test_jobs | run_test_jobs "$@" || status=1
   print_test_times
   check_required_tests || status=1

@@ -40,9 +40,13 @@ is_text {
 /^ *<skipped[ >\/]/ {
   outcome = "skipped"
   reason = attribute("message")
-  if (reason == "" && sub(/.*<!\[CDATA\[[^ ]*/, "")) reason = $0
+  if (reason == "" && match($0, /<!\[CDATA\[[^ ]* */)) {
+    reason = substr($0, RSTART + RLENGTH)
+    # AssertJ's messages begin on the next line.
+    if (reason == "" && (getline reason) > 0) $0 = $0 reason
+  }
   sub(/\]\]>.*/, "", reason)
-  sub(/^ *(Assumption failed: )?/, "", reason)
+  gsub(/^(Assumption failed|assumption was not met due to): | +$/, "", reason)
   reason = reason == "" ? "no reason is given" : plain(reason)
 }
 

@@ -15,7 +15,7 @@ class ArchitectureTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-          .importPackages("io.floe");
+          .importPackages("io.floe.actors", "io.floe.journal");
 
   /// What it says when an event arrives may be older than the event: see `ClusterMembers`.
   @Test

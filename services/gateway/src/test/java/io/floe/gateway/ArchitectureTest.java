@@ -21,7 +21,7 @@ final class ArchitectureTest {
   private static final JavaClasses FLOE =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
-          .importPackages("io.floe");
+          .importPackages("io.floe.gateway", "io.floe.adminclient");
 
   @Test
   void onlyTheErrorTableRequestsAndGroupsKnowErrorCodes() {

@@ -123,6 +123,7 @@ final class ShardsTest {
   @CsvSource({
     "'<skipped message=\"&quot;helm&quot; is missing\"/>', 1, incomplete, '\"helm\" is missing'",
     "'<skipped><![CDATA[a.Aborted: Assumption failed: no kcat\n at a]]></skipped>', 1, incomplete, no kcat",
+    "'<skipped><![CDATA[a.Aborted: \nno gcc \n at a]]></skipped>', 1, incomplete, no gcc",
     "'<skipped/>', 1, incomplete, no reason is given",
     "'<skipped message=\"there is no netem\"/>', 0, passed, there is no netem"
   })
