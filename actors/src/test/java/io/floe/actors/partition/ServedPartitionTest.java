@@ -181,6 +181,21 @@ class ServedPartitionTest {
   }
 
   @Test
+  void readsEndAtTheHighWatermarkWhenTheOwnDiskHasSyncedMore() {
+    ServedPartition served = served();
+    served.state().logEndAdvanced(25);
+    served.state().durableHere(25);
+
+    assertThat(served.read(20, 100).join()).isEqualTo(new LogRead.AtEnd(20));
+    assertThat(served.readableBytes(20, 100)).isZero();
+
+    served.state().highWatermarkAdvanced(22);
+    assertThat(served.read(20, 100).join()).isInstanceOf(LogRead.Batches.class);
+    assertThat(served.read(22, 100).join()).isEqualTo(new LogRead.AtEnd(22));
+    assertThat(reads.calls).containsExactly("3 [20, 22)");
+  }
+
+  @Test
   void waitsForTheOwnDiskWhenOthersHaveSyncedMore() {
     ServedPartition served = served();
     AtomicInteger wakes = new AtomicInteger();

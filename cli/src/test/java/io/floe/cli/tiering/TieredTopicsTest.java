@@ -13,8 +13,10 @@ import io.floe.api.log.PartitionLog;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.PartitionTiers;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.transaction.Isolation;
+import io.floe.testcluster.InProcessCluster.Settings;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.net.Socket;
@@ -125,6 +127,29 @@ final class TieredTopicsTest {
                 == 3);
     assertThat(node.offset("partly", OffsetSpec.earliestLocal())).isEqualTo(5);
     assertThat(node.keys("partly")).isEqualTo(numbers(0, 8));
+  }
+
+  @Test
+  void anUploadAloneDeletesNoReplica(@TempDir Path ownStore) throws Exception {
+    try (TieredNode slow =
+        new TieredNode(ownStore, 1, Settings.parse("floe.tiering.interval = 1h"))) {
+      slow.start(1);
+      eventually("the only restore point", () -> slow.metadata().tiering().committedPoint() > 0);
+      slow.create("unlisted");
+      slow.write("unlisted", 0, 4);
+      eventually(
+          "three uploads",
+          () -> PartitionTiers.of(slow.partition("unlisted")).uploadedEndOffset() >= 3);
+
+      List<SegmentRecord> uploaded = slow.partition("unlisted").chain().subList(0, 3);
+      List<SegmentId> ids = uploaded.stream().map(SegmentRecord::id).toList();
+      assertThat(slow.node(1).admin().replicas(Caller.NODE, ids).toCompletableFuture().join())
+          .hasSize(3);
+      for (SegmentRecord segment : uploaded) {
+        Files.delete(slow.fileOf(segment));
+      }
+      assertThat(slow.keys("unlisted")).isEqualTo(numbers(0, 4));
+    }
   }
 
   @Test

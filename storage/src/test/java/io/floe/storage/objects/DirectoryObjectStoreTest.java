@@ -7,6 +7,11 @@ import io.floe.testsupport.objects.ObjectStoreContract;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.Comparator;
+import java.util.List;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +21,28 @@ class DirectoryObjectStoreTest extends ObjectStoreContract {
   @Override
   protected ObjectStore store() {
     return new DirectoryObjectStore(directory);
+  }
+
+  /// The store uses the JDK's file channels directly, so the flight recorder observes its syncs.
+  @Test
+  void syncsAnObjectBeforeItsRenameAndThenItsDirectories(@TempDir Path scratch) throws Exception {
+    Path events = scratch.resolve("syncs.jfr");
+    try (Recording recording = new Recording()) {
+      recording.enable("jdk.FileForce").withoutThreshold();
+      recording.start();
+      store().put("a/b/c", ObjectBody.of(BYTES));
+      recording.dump(events);
+    }
+
+    List<Path> synced =
+        RecordingFile.readAllEvents(events).stream()
+            .sorted(Comparator.comparing(RecordedEvent::getStartTime))
+            .map(event -> Path.of(event.getString("path")))
+            .filter(path -> path.startsWith(directory))
+            .toList();
+    assertThat(synced.getFirst()).hasParentRaw(directory.resolve(DirectoryObjectStore.UPLOADS));
+    assertThat(synced.subList(1, synced.size()))
+        .containsExactlyInAnyOrder(directory.resolve("a/b"), directory.resolve("a"), directory);
   }
 
   @Test
