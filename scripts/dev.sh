@@ -16,6 +16,7 @@ Tasks for contributors; each prints the command that it runs.
                           tests of one module as it was last built: one job of `floe test`
   shards                  the shard of each test class
   processes [TEST]        tests with real processes (multi-jvm-tests)
+  bugs [NAME...]          plant each bug of tooling/checks/planted-bugs, and check that a test fails
   console                 type-check, lint and unit-test the web console (needs Node.js 20)
   sim [--raft|--cluster] --seed N
                           the seeded simulation of a partition, of the metadata group (--raft) or of
@@ -95,6 +96,7 @@ command_dev() {
       maven_shown verify -pl multi-jvm-tests -am -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
         -Dfailsafe.failIfNoSpecifiedTests=false ${1:+-Dit.test="$1" -Dfloe.test.excluded=none}
       ;;
+    bugs) command_bugs "$@" ;;
     console)
       local obstacle
       obstacle=$(console_check_obstacle)
