@@ -6,7 +6,7 @@
 TEST_LOGS=$WORK_DIR/test-logs/default
 
 # The lines of Maven's log that are shown: test classes, failures, printed results.
-readonly test_lines='^\[ERROR\] .|^\[WARNING\] (Tests run|.*\.java:)|^\[INFO\] Tests run:|^(RESULT|SKIPPED)'
+readonly test_lines='^\[ERROR\] .|^\[WARNING\] (Tests run|.*\.java:)|^\[INFO\] Tests run:|^(RESULT|SKIPPED)|planted bugs were'
 
 # Most tests wait more than they compute, so more jobs than cores run at a time.
 readonly test_jobs_at_once=3

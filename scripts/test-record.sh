@@ -63,6 +63,17 @@ recorded_outcome() {
     '$2 == shard && $4 "" == sources "" { outcome = $5 } END { print outcome }'
 }
 
+# Fails if `checked-commit` names a commit on which the shard `lint` has no recorded pass.
+check_checked_commit() {
+  local commit
+  commit=$(cat -- "$CHECKOUT/tooling/checks/checked-commit" 2>/dev/null) || return 0
+  list_results | awk -F '\t' -v commit="$commit" \
+    '$2 == "lint" && $3 "" == commit "" && $5 == "passed" { found = 1 } END { exit !found }' && return
+  printf '[ERROR] only floe test --shard lint may write tooling/checks/checked-commit, and it has no pass on %s\n' \
+    "$commit"
+  return 1
+}
+
 # Prints the state of the named shards. Fails unless each has passed on the current sources.
 print_status() {
   list_results | awk -F '\t' -v names="$*" -v sources="$(hash_sources)" '

@@ -95,6 +95,7 @@ run_default_suite() {
   list_test_jobs | run_test_jobs "$@" || status=1
   print_test_times
   check_required_tests || status=1
+  check_checked_commit || status=1
   list_test_cases | awk -F '\t' '$3 == "skipped" { printf "SKIPPED %s#%s: %s\n", $1, $2, $4 }'
   list_test_cases | awk -F '\t' '{ count[$3]++ }
     END { printf "%d passed, %d failed, %d skipped\n", count["passed"], count["failed"], count["skipped"] }'

@@ -340,6 +340,8 @@ final class LauncherScriptTest {
     String awk = "tooling/checks/test-cases.awk";
     write("checkout/" + awk, Files.readString(Launcher.home().resolve(awk)));
     write("checkout/tooling/checks/required-tests.txt", "# None.\n");
+    write("checkout/tooling/checks/checked-commit", "abc\n");
+    write("checkout/tooling/checks/results.tsv", "header\ntoday\tlint\tabc\t123\tpassed\n");
 
     assertThat(start(environment, "test").result().exitCode()).isZero();
     for (String module : modules) {
@@ -354,6 +356,12 @@ final class LauncherScriptTest {
     assertThat(without.out()).contains("must run these tests", "DemoTest#runs");
 
     write("checkout/tooling/checks/required-tests.txt", "");
+    write("checkout/tooling/checks/checked-commit", "def\n");
+    Result moved = start(environment, "test").result();
+    assertThat(moved.exitCode()).isEqualTo(1);
+    assertThat(moved.out()).contains("checked-commit, and it has no pass on def");
+
+    write("checkout/tooling/checks/checked-commit", "abc\n");
     write("fakes/failing", "-pl libraries/embedded ");
     Result result = start(environment, "test").result();
     assertThat(result.exitCode()).isEqualTo(1);
