@@ -9,6 +9,8 @@ import java.util.List;
 /// A finished run of the `floe` command. It gets a JVM of its own, because commands write to the
 /// file descriptor of standard output.
 public record CommandRun(int exitCode, String out, String err) {
+  /// Runs the command to its end.
+  ///
   /// @param directory takes the files with the output
   public static CommandRun of(Path directory, String... arguments)
       throws IOException, InterruptedException {
