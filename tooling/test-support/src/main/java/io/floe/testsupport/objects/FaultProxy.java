@@ -18,9 +18,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Stands before an S3 server on loopback, and injects delay, 503 responses, truncated bodies and
-/// short pages of listings. It passes headers on as they are, because they are signed, and takes
-/// one request for each connection.
+/// Stands before an S3 server on loopback, and injects delay, 503 responses, lost responses,
+/// truncated bodies and short pages of listings. It passes headers on as they are, because they are
+/// signed, and takes one request for each connection.
 ///
 /// Thread-safety: any thread.
 public final class FaultProxy implements AutoCloseable {
@@ -30,24 +30,38 @@ public final class FaultProxy implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 60_000;
 
   private final int serverPort;
-  private final ServerSocket listener = new ServerSocket(0, 128, InetAddress.getLoopbackAddress());
+  private final ServerSocket listener;
   private final AtomicInteger requests = new AtomicInteger();
   private final AtomicInteger toRefuse = new AtomicInteger();
   private final AtomicInteger toTruncate = new AtomicInteger();
+  private final AtomicInteger toLose = new AtomicInteger();
+  private final AtomicInteger affected = new AtomicInteger();
   private volatile long delayMillis;
   private volatile int pageObjects = Integer.MAX_VALUE;
 
   public FaultProxy(int serverPort) throws IOException {
+    this(InetAddress.getLoopbackAddress(), serverPort);
+  }
+
+  /// Listens on an IPv4 address of this machine, such as its end of a test's own network.
+  public FaultProxy(InetAddress address, int serverPort) throws IOException {
+    listener = new ServerSocket(0, 128, address);
     this.serverPort = serverPort;
     Thread.ofVirtual().name("fault-proxy").start(this::accept);
   }
 
   public URI endpoint() {
-    return URI.create("http://127.0.0.1:" + listener.getLocalPort());
+    return URI.create(
+        "http://" + listener.getInetAddress().getHostAddress() + ":" + listener.getLocalPort());
   }
 
   public int requests() {
     return requests.get();
+  }
+
+  /// How often it has delayed or refused a request, or lost or truncated a response.
+  public int affected() {
+    return affected.get();
   }
 
   public void delayEach(long millis) {
@@ -62,6 +76,11 @@ public final class FaultProxy implements AutoCloseable {
   /// Closes the connection in the middle of the next responses' bodies.
   public void truncate(int count) {
     toTruncate.set(count);
+  }
+
+  /// Lets the server carry out the next requests, and closes their connections without a response.
+  public void loseResponses(int count) {
+    toLose.set(count);
   }
 
   public void limitPages(int objects) {
@@ -90,8 +109,13 @@ public final class FaultProxy implements AutoCloseable {
       if (!plain.equals(head)) {
         write(out, "HTTP/1.1 100 Continue" + END_OF_HEAD);
       }
-      Waits.pause(delayMillis);
+      long millis = delayMillis;
+      if (millis > 0) {
+        affected.incrementAndGet();
+        Waits.pause(millis);
+      }
       if (take(toRefuse)) {
+        affected.incrementAndGet();
         in.skipNBytes(length(head));
         String body = "<Error><Code>SlowDown</Code><Message>Slow down</Message></Error>";
         write(out, closing("HTTP/1.1 503 Slow Down\r\nContent-Length: 0" + END_OF_HEAD, body));
@@ -111,7 +135,12 @@ public final class FaultProxy implements AutoCloseable {
       copy(in, server.getOutputStream(), length(head));
       InputStream response = new BufferedInputStream(server.getInputStream());
       String responseHead = readHead(response);
-      if (take(toTruncate)) {
+      if (take(toLose)) {
+        affected.incrementAndGet();
+      } else if (take(toTruncate)) {
+        if (length(responseHead) > 0) {
+          affected.incrementAndGet();
+        }
         write(out, closing(responseHead));
         copy(response, out, length(responseHead) / 2);
       } else if (head.contains("list-type=2")) {
