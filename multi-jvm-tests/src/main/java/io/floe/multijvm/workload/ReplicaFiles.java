@@ -7,9 +7,11 @@ import io.floe.storage.inspect.SegmentInspection.EndSource;
 import io.floe.storage.inspect.SegmentInspection.Identity;
 import io.floe.storage.inspect.SegmentInspection.Report;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -18,6 +20,8 @@ import java.util.TreeMap;
 /// Two copies have the same bytes as far as both of them go; two sealed ones go equally far. Each
 /// copy is sound by itself.
 final class ReplicaFiles {
+  private static final int PART_BYTES = 1 << 20;
+
   private ReplicaFiles() {}
 
   static List<Finding> findings(List<Path> dataDirs) throws IOException {
@@ -75,17 +79,24 @@ final class ReplicaFiles {
     }
   }
 
-  private static long mismatch(Path one, Path other, long bytes) throws IOException {
+  /// The files are read and not mapped: a mapping lasts until a garbage collection, the kernel
+  /// allows a process about 65,000, and each failover of a thousand partitions adds thousands of
+  /// files.
+  static long mismatch(Path one, Path other, long bytes) throws IOException {
     if (bytes == 0) {
       return -1;
     }
-    try (FileChannel left = FileChannel.open(one);
-        FileChannel right = FileChannel.open(other)) {
-      if (left.size() < bytes || right.size() < bytes) {
-        return Math.min(left.size(), right.size());
+    try (InputStream left = Files.newInputStream(one);
+        InputStream right = Files.newInputStream(other)) {
+      for (long position = 0; position < bytes; position += PART_BYTES) {
+        int wanted = (int) Math.min(PART_BYTES, bytes - position);
+        byte[] part = left.readNBytes(wanted);
+        int index = Arrays.mismatch(part, right.readNBytes(wanted));
+        if (index >= 0 || part.length < wanted) {
+          return position + (index >= 0 ? index : part.length);
+        }
       }
-      return left.map(FileChannel.MapMode.READ_ONLY, 0, bytes)
-          .mismatch(right.map(FileChannel.MapMode.READ_ONLY, 0, bytes));
+      return -1;
     }
   }
 }

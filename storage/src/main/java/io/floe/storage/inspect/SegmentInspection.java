@@ -14,6 +14,7 @@ import io.floe.storage.format.SegmentScan;
 import io.floe.storage.format.StoreLayout;
 import io.floe.storage.format.TailJournalReader;
 import io.floe.storage.format.TailRecord;
+import io.floe.storage.io.AlignedMemory;
 import io.floe.storage.log.FramedLog;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -357,7 +358,7 @@ public final class SegmentInspection {
       SegmentSpec known = spec;
       long baseOffset = known == null ? 0 : known.baseOffset();
       long size = knownSize();
-      ByteWindow window = new ByteWindow(file, SegmentScan.WINDOW_BYTES, images);
+      ByteWindow window = new ByteWindow(file, windowBytes(Math.max(size, fileBytes)), images);
       if (known == null && window.has(0, BatchHeader.SIZE_BYTES)) {
         baseOffset = BatchHeader.baseOffset(window.bytes(), 0);
       }
@@ -379,6 +380,12 @@ public final class SegmentInspection {
         notes.add("the tail journal holds the last bytes, and the next start writes them");
       }
       return report(baseOffset, batches == 0 ? baseOffset : scan.offset(), scan.position());
+    }
+
+    /// A window is freed only by a garbage collection, and a store may have very many small files.
+    private static int windowBytes(long sizeBytes) {
+      int block = AlignedMemory.ALIGNMENT_BYTES;
+      return Math.clamp(AlignedMemory.roundUp(sizeBytes, block), block, SegmentScan.WINDOW_BYTES);
     }
 
     private Report report(long baseOffset, long scannedEnd, long scannedBytes) {
