@@ -32,6 +32,9 @@ final class NemesisRun {
     assertThat(result.findings()).isEmpty();
     assertThat(result.faults().keySet())
         .containsExactlyInAnyOrderElementsOf(
-            schedule.steps().stream().map(Schedule.Step::kind).toList());
+            schedule.steps().stream().flatMap(step -> step.kinds().stream()).distinct().toList());
+    assertThat(result.overlaps())
+        .hasSameSizeAs(
+            schedule.steps().stream().filter(step -> step.background() != null).toList());
   }
 }

@@ -1,8 +1,10 @@
 package io.floe.multijvm.cluster;
 
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// How the nodes of a test cluster are started.
 ///
@@ -11,21 +13,36 @@ import java.util.Map;
 /// @param javaOptions of each node's JVM; `%NODE%` is its id
 /// @param hasFaultyDisks whether [TestCluster#diskFaults] works
 /// @param isSecured as [ClusterSecurity] describes; clients then need [TestCluster#endpoint]
+/// @param disks directories with segments on each node, of which the first is its data directory
+/// @param services started by [TestCluster#form]
 public record ClusterOptions(
     int seedCount,
     Map<String, String> settings,
     List<String> javaOptions,
     boolean hasFaultyDisks,
-    boolean isSecured) {
+    boolean isSecured,
+    int disks,
+    Set<Service> services) {
   /// With this system property `true`, clusters are secured.
   public static final String SECURE_PROPERTY = "floe.test.secure";
 
   public ClusterOptions {
     settings = Map.copyOf(settings);
     javaOptions = List.copyOf(javaOptions);
-    if (seedCount < 1) {
-      throw new IllegalArgumentException(seedCount + " seeds");
+    services = Set.copyOf(services);
+    if (seedCount < 1 || disks < 1) {
+      throw new IllegalArgumentException(seedCount + " seeds, " + disks + " disks");
     }
+  }
+
+  /// One disk for each node, and no services.
+  public ClusterOptions(
+      int seedCount,
+      Map<String, String> settings,
+      List<String> javaOptions,
+      boolean hasFaultyDisks,
+      boolean isSecured) {
+    this(seedCount, settings, javaOptions, hasFaultyDisks, isSecured, 1, Set.of());
   }
 
   public static ClusterOptions of(int seedCount) {
@@ -36,20 +53,35 @@ public record ClusterOptions(
   public ClusterOptions with(String key, String value) {
     Map<String, String> more = new LinkedHashMap<>(settings);
     more.put(key, value);
-    return new ClusterOptions(seedCount, more, javaOptions, hasFaultyDisks, isSecured);
+    return new ClusterOptions(
+        seedCount, more, javaOptions, hasFaultyDisks, isSecured, disks, services);
   }
 
   public ClusterOptions withJavaOptions(String... options) {
     List<String> more = new java.util.ArrayList<>(javaOptions);
     more.addAll(List.of(options));
-    return new ClusterOptions(seedCount, settings, more, hasFaultyDisks, isSecured);
+    return new ClusterOptions(
+        seedCount, settings, more, hasFaultyDisks, isSecured, disks, services);
   }
 
   public ClusterOptions withFaultyDisks() {
-    return new ClusterOptions(seedCount, settings, javaOptions, true, isSecured);
+    return new ClusterOptions(seedCount, settings, javaOptions, true, isSecured, disks, services);
   }
 
   public ClusterOptions secured() {
-    return new ClusterOptions(seedCount, settings, javaOptions, hasFaultyDisks, true);
+    return new ClusterOptions(
+        seedCount, settings, javaOptions, hasFaultyDisks, true, disks, services);
+  }
+
+  public ClusterOptions withDisks(int count) {
+    return new ClusterOptions(
+        seedCount, settings, javaOptions, hasFaultyDisks, isSecured, count, services);
+  }
+
+  public ClusterOptions withService(Service service) {
+    Set<Service> more = EnumSet.of(service);
+    more.addAll(services);
+    return new ClusterOptions(
+        seedCount, settings, javaOptions, hasFaultyDisks, isSecured, disks, more);
   }
 }

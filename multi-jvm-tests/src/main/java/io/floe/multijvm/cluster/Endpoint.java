@@ -22,6 +22,21 @@ public record Endpoint(String addresses, @Nullable ClusterSecurity security) {
     return settings;
   }
 
+  /// As [#settings], for a client that soon notices when a node is away, and back.
+  ///
+  /// The setup of a secured connection includes TLS and the login. On a busy machine, clients that
+  /// give up on those after a second keep the nodes busy with handshakes that never end.
+  public Map<String, Object> settingsForFaults() {
+    int setupMillis = security == null ? 1_000 : 8_000;
+    Map<String, Object> settings = settings();
+    settings.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, setupMillis);
+    settings.put(
+        CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG, 2 * setupMillis);
+    settings.put(
+        CommonClientConfigs.RECONNECT_BACKOFF_MAX_MS_CONFIG, security == null ? 100 : 1_000);
+    return settings;
+  }
+
   /// Makes a connected socket ready for requests.
   public Socket logIn(Socket socket) throws IOException {
     return security == null ? socket : security.logIn(socket);

@@ -1,5 +1,9 @@
 package io.floe.multijvm.cluster;
 
+import io.floe.api.admin.tunnel.FloeRoute;
+import io.floe.http.rest.ApiResponse;
+import io.floe.http.rest.Json;
+import io.floe.http.rest.TunnelCodec;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.Serial;
@@ -9,10 +13,14 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// A Kafka client that talks to one node and no other, sends each request once, and can tell a
@@ -73,19 +81,59 @@ public final class NodeClient implements AutoCloseable {
     }
   }
 
+  /// Calls an HTTP route with a [FloeRoute] request, on the same connection as all others.
+  ///
+  /// @param json null for a request without a body
+  /// @throws NotSentException when no route was called
+  /// @throws IOException when nobody knows
+  public ApiResponse route(String method, String target, byte @Nullable [] json)
+      throws IOException {
+    RequestHeaderData header =
+        new RequestHeaderData()
+            .setRequestApiKey(FloeRoute.API_KEY)
+            .setRequestApiVersion(FloeRoute.VERSION)
+            .setCorrelationId(++correlation)
+            .setClientId("floe-tests");
+    ByteBuffer head = MessageUtil.toByteBufferAccessor(header, FloeRoute.HEADER_VERSION).buffer();
+    byte[] payload =
+        json == null
+            ? TunnelCodec.encodeRequest(method, target, "", new byte[0])
+            : TunnelCodec.encodeRequest(method, target, Json.MEDIA_TYPE, json);
+    ByteBuffer response;
+    try {
+      response =
+          exchange(
+              connected(),
+              ByteBuffer.allocate(head.remaining() + payload.length).put(head).put(payload).flip());
+    } catch (IOException e) {
+      close();
+      throw e;
+    }
+    // The correlation id comes first.
+    Errors error = Errors.forCode(response.position(Integer.BYTES).getShort());
+    if (error != Errors.NONE) {
+      throw new NotSentException(new IOException(error.name()));
+    }
+    return TunnelCodec.decodeResponse(Utils.toArray(response));
+  }
+
   static AbstractResponse exchange(
       Socket socket, AbstractRequest.Builder<?> builder, int correlation) throws IOException {
     ApiKeys api = builder.apiKey();
     AbstractRequest request = builder.build(api.latestVersion(false));
     RequestHeader header = new RequestHeader(api, request.version(), "floe-tests", correlation);
-    ByteBuffer bytes = request.serializeWithHeader(header);
+    return AbstractResponse.parseResponse(
+        exchange(socket, request.serializeWithHeader(header)), header);
+  }
+
+  private static ByteBuffer exchange(Socket socket, ByteBuffer bytes) throws IOException {
     byte[] frame = new byte[Integer.BYTES + bytes.remaining()];
     ByteBuffer.wrap(frame).putInt(bytes.remaining()).put(bytes.duplicate());
     socket.getOutputStream().write(frame);
     DataInputStream in = new DataInputStream(socket.getInputStream());
     byte[] body = new byte[in.readInt()];
     in.readFully(body);
-    return AbstractResponse.parseResponse(ByteBuffer.wrap(body), header);
+    return ByteBuffer.wrap(body);
   }
 
   private Socket connected() throws NotSentException {

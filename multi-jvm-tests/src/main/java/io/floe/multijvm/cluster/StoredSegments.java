@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// The segments of a running cluster: those in its metadata, and the files that its nodes have.
 public final class StoredSegments {
@@ -32,8 +33,16 @@ public final class StoredSegments {
         .state();
   }
 
+  /// The store in a node's data directory.
   public static StoreLayout store(TestCluster cluster, int node) {
-    return new StoreLayout(cluster.dataDir(node).resolve("store"));
+    return stores(cluster, node).getFirst();
+  }
+
+  /// The stores on all disks of a node.
+  public static List<StoreLayout> stores(TestCluster cluster, int node) {
+    return cluster.disks(node).stream()
+        .map(disk -> new StoreLayout(disk.resolve("store")))
+        .toList();
   }
 
   /// Describes each sealed replica that a running node lacks, and each file that it should not have
@@ -42,10 +51,12 @@ public final class StoredSegments {
       throws IOException {
     List<String> differences = new ArrayList<>();
     for (int node : cluster.ids()) {
-      StoreLayout store = store(cluster, node);
+      List<StoreLayout> stores = stores(cluster, node);
       Set<Path> allowed = new HashSet<>();
       for (SegmentRecord segment : listedFor(node, metadata)) {
         SegmentId id = segment.id();
+        // A second replica on another disk is left over.
+        StoreLayout store = holder(stores, id);
         allowed.addAll(List.of(store.log(id), store.open(id), store.footer(id)));
         if (segment.state() instanceof SegmentState.Sealed sealed
             && sealed.endOffset() > segment.baseOffset()
@@ -53,15 +64,27 @@ public final class StoredSegments {
           differences.add("missing " + store.footer(id));
         }
       }
-      List<Path> files = new ArrayList<>(list(store.scratch()));
-      files.addAll(openScratchFiles(cluster, node));
-      for (Path directory : list(store.segments())) {
-        files.addAll(list(directory));
+      List<Path> files = new ArrayList<>(openScratchFiles(cluster, node));
+      for (StoreLayout store : stores) {
+        files.addAll(list(store.scratch()));
+        for (Path directory : list(store.segments())) {
+          files.addAll(list(directory));
+        }
       }
       files.removeAll(allowed);
       files.forEach(file -> differences.add("left over " + file));
     }
     return differences;
+  }
+
+  /// The first store with a file of the segment, or the first of all.
+  private static StoreLayout holder(List<StoreLayout> stores, SegmentId id) {
+    return stores.stream()
+        .filter(
+            store ->
+                Stream.of(store.log(id), store.open(id), store.footer(id)).anyMatch(Files::exists))
+        .findFirst()
+        .orElse(stores.getFirst());
   }
 
   private static List<SegmentRecord> listedFor(int node, MetadataState metadata) {
@@ -80,12 +103,15 @@ public final class StoredSegments {
 
   /// A scratch file loses its name when it is opened, so only `/proc` shows it.
   public static List<Path> openScratchFiles(TestCluster cluster, int node) throws IOException {
-    Path scratch = store(cluster, node).directory().toRealPath().resolve("scratch");
+    List<Path> scratches = new ArrayList<>();
+    for (StoreLayout store : stores(cluster, node)) {
+      scratches.add(new StoreLayout(store.directory().toRealPath()).scratch());
+    }
     List<Path> open = new ArrayList<>();
     for (Path descriptor : list(Path.of("/proc", Long.toString(cluster.node(node).pid()), "fd"))) {
       try {
         Path file = Files.readSymbolicLink(descriptor);
-        if (file.startsWith(scratch)) {
+        if (scratches.stream().anyMatch(file::startsWith)) {
           open.add(file);
         }
       } catch (NoSuchFileException closed) {

@@ -4,11 +4,13 @@ import io.floe.actors.node.FreePorts;
 import io.floe.actors.node.HostPort;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.Profile;
+import io.floe.cli.http.ApiClient;
 import io.floe.cli.process.Launcher;
 import io.floe.cli.process.NodeProcess;
 import io.floe.client.ClientLog;
 import io.floe.client.ClientSecurity;
 import io.floe.client.ClientSettings;
+import io.floe.model.FileTrees;
 import io.floe.multijvm.net.Network;
 import io.floe.multijvm.net.RunRegistry;
 import io.floe.testsupport.disk.DiskFaults;
@@ -23,6 +25,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -37,6 +40,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 ///   directory/  node-1/ …  data of the nodes
+///               node-1-disk-2/ …  their further disks
+///               bucket/, source/  those of the services
 ///               security/  certificates and keys, if it is secured
 ///               logs/      node-1.log …, appended by each start
 /// ```
@@ -45,6 +50,9 @@ import org.jspecify.annotations.Nullable;
 public final class TestCluster implements AutoCloseable {
   /// Long enough for a machine that does much else.
   public static final Duration READY_LIMIT = Duration.ofMinutes(2);
+
+  /// The id of the only node of [#source()], and so its place in the network.
+  public static final int SOURCE_NODE = 50;
 
   private final Network network;
   private final Path directory;
@@ -58,15 +66,23 @@ public final class TestCluster implements AutoCloseable {
   private final List<String> seeds = new ArrayList<>();
   private final @Nullable ClusterSecurity security;
   private volatile @Nullable HostsFile names;
+  private volatile @Nullable TestBucket bucket;
+  private volatile @Nullable TestCluster source;
 
   /// @param directory for data and logs; it is there
   public TestCluster(Network network, Path directory, ClusterOptions options) throws IOException {
+    this(network, directory, options, options.seedCount());
+  }
+
+  /// @param seedCount 0 for a single node that forms no cluster with others
+  private TestCluster(Network network, Path directory, ClusterOptions options, int seedCount)
+      throws IOException {
     this.network = network;
     this.directory = directory;
     this.options = options;
     Files.createDirectories(directory.resolve("logs"));
     security = options.isSecured() ? new ClusterSecurity(directory.resolve("security")) : null;
-    for (int id = 1; id <= options.seedCount(); id++) {
+    for (int id = 1; id <= seedCount; id++) {
       seeds.add(clusterAddress(id));
     }
   }
@@ -85,6 +101,32 @@ public final class TestCluster implements AutoCloseable {
 
   public Path dataDir(int id) {
     return directory.resolve("node-" + id);
+  }
+
+  /// The directories in which a node has a `store`, beginning with its data directory.
+  public List<Path> disks(int id) {
+    List<Path> disks = new ArrayList<>(List.of(dataDir(id)));
+    for (int disk = 2; disk <= options.disks(); disk++) {
+      disks.add(directory.resolve("node-" + id + "-disk-" + disk));
+    }
+    return disks;
+  }
+
+  /// Deletes all that a stopped node has on its disks.
+  public void wipe(int id) throws IOException {
+    for (Path disk : disks(id)) {
+      FileTrees.delete(disk);
+    }
+  }
+
+  /// Needs [Service#OBJECT_STORE].
+  public TestBucket bucket() {
+    return Objects.requireNonNull(bucket, "this cluster has no object store");
+  }
+
+  /// Needs [Service#MIRROR_SOURCE]. It shares the network, and is closed with this cluster.
+  public TestCluster source() {
+    return Objects.requireNonNull(source, "this cluster has no source for a mirror");
   }
 
   /// The file by which a node's disk can be made to fail, as [DiskFaults] reads it; none when the
@@ -132,6 +174,11 @@ public final class TestCluster implements AutoCloseable {
   /// Connects to a node as its operator.
   public ClusterConnection connect(int id) {
     return ClusterConnection.connect(kafka(id), security == null ? Profile.NONE : security.admin());
+  }
+
+  /// The admin API of a node, as its operator. It must be closed.
+  public ApiClient adminApi(int id) {
+    return ApiClient.overKafka(kafka(id), security == null ? Profile.NONE : security.admin());
   }
 
   /// `host:port` for Floe's own clients.
@@ -198,13 +245,27 @@ public final class TestCluster implements AutoCloseable {
     if (hosts == null) {
       arguments.addAll(List.of("--kafka", kafka(id)));
       arguments.addAll(List.of("--native", nativeClients(id)));
-      arguments.addAll(List.of("--cluster", clusterAddress(id)));
-      arguments.addAll(List.of("--seeds", String.join(",", seeds)));
+      if (!seeds.isEmpty()) {
+        arguments.addAll(List.of("--cluster", clusterAddress(id)));
+        arguments.addAll(List.of("--seeds", String.join(",", seeds)));
+      }
     } else {
       arguments.addAll(namedArguments(id));
     }
     if (security != null) {
       arguments.addAll(security.nodeArguments(id, network.address(id)));
+    }
+    if (options.disks() > 1) {
+      arguments.add(
+          disks(id).stream()
+              .map(disk -> "\"" + disk + "\"")
+              .collect(Collectors.joining(",", "--set=floe.store.dirs=[", "]")));
+    }
+    Map<String, String> environment = new HashMap<>();
+    TestBucket store = bucket;
+    if (store != null) {
+      arguments.addAll(store.nodeArguments());
+      environment.putAll(store.nodeEnvironment());
     }
     options
         .settings()
@@ -213,7 +274,6 @@ public final class TestCluster implements AutoCloseable {
                 arguments.addAll(
                     List.of("--set", key + "=" + value.replace("%NODE%", Integer.toString(id)))));
     arguments.addAll(List.of(more));
-    Map<String, String> environment = new HashMap<>();
     List<String> javaOptions = new ArrayList<>(options.javaOptions());
     if (hosts != null) {
       javaOptions.add(hosts.javaOption());
@@ -256,10 +316,11 @@ public final class TestCluster implements AutoCloseable {
     return network.entrance(id, launcher(id), directory.resolve("logs").resolve("enter-" + id));
   }
 
-  /// Starts nodes 1 to `count` and waits until each accepts clients.
+  /// Starts the services and nodes 1 to `count`, and waits until each accepts clients.
   ///
   /// @return from the first start to the last READY
   public Duration form(int count) throws IOException, InterruptedException {
+    startServices();
     long beganNanos = System.nanoTime();
     IntStream.rangeClosed(1, count)
         .forEach(
@@ -275,7 +336,21 @@ public final class TestCluster implements AutoCloseable {
     if (security != null) {
       Tool.retry(this, 1, READY_LIMIT, security::createUser);
     }
+    if (source != null) {
+      source().awaitAllReady();
+    }
     return formed;
+  }
+
+  private void startServices() throws IOException, InterruptedException {
+    if (options.services().contains(Service.MIRROR_SOURCE)) {
+      ClusterOptions plain = new ClusterOptions(1, Map.of(), List.of(), false, false);
+      source = new TestCluster(network, directory.resolve("source"), plain, 0);
+      source().launch(SOURCE_NODE);
+    }
+    if (options.services().contains(Service.OBJECT_STORE)) {
+      bucket = TestBucket.start(directory.resolve("bucket"), network.address(Network.CLIENTS));
+    }
   }
 
   /// Waits until each node that was launched accepts clients.
@@ -307,6 +382,9 @@ public final class TestCluster implements AutoCloseable {
       if (!node.isAlive()) {
         deaths.append("node ").append(id).append(" ended by itself").append(node.logTail());
       }
+    }
+    if (source != null) {
+      deaths.append(Objects.toString(source().deaths(), ""));
     }
     return deaths.isEmpty() ? null : deaths.toString();
   }
@@ -362,9 +440,20 @@ public final class TestCluster implements AutoCloseable {
   /// Kills what still runs.
   @Override
   public void close() throws IOException {
+    killNodes();
+    if (source != null) {
+      source().killNodes();
+    }
+    try (network) {
+      if (bucket != null) {
+        bucket().close();
+      }
+    }
+  }
+
+  private void killNodes() {
     for (int id : ids()) {
       node(id).close();
     }
-    network.close();
   }
 }

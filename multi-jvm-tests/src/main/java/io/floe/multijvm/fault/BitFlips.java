@@ -1,5 +1,6 @@
 package io.floe.multijvm.fault;
 
+import io.floe.model.TopicId;
 import io.floe.storage.inspect.SegmentInspection;
 import io.floe.storage.inspect.SegmentInspection.EndSource;
 import io.floe.storage.inspect.SegmentInspection.Report;
@@ -13,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 
 /// Changes bits in the files of a store, as a disk does that rots.
 ///
@@ -34,13 +36,31 @@ public final class BitFlips {
   /// @param isRunning whether a process writes to it now
   public static List<Flipped> in(
       Path store, Random random, int sealedMax, int openMax, boolean isRunning) throws IOException {
+    return in(List.of(store), _ -> true, random, sealedMax, openMax, isRunning);
+  }
+
+  /// As the other form, for the intact segments of some topics on all disks of a node.
+  static List<Flipped> in(
+      List<Path> stores,
+      Predicate<TopicId> topics,
+      Random random,
+      int sealedMax,
+      int openMax,
+      boolean isRunning)
+      throws IOException {
     List<Flipped> flipped = new ArrayList<>();
-    List<Path> files = new ArrayList<>(SegmentInspection.find(store));
+    List<Path> files = new ArrayList<>();
+    for (Path store : stores) {
+      files.addAll(SegmentInspection.find(store));
+    }
     java.util.Collections.shuffle(files, random);
     SegmentInspection inspection = new SegmentInspection();
     int sealed = 0;
     int open = 0;
     for (Path file : files) {
+      if (sealed == sealedMax && open == openMax) {
+        break;
+      }
       Report report;
       long sizeBytes;
       try {
@@ -58,7 +78,7 @@ public final class BitFlips {
           isSealed
               ? sealed < sealedMax
               : open < openMax && (!isRunning || sizeBytes > 3L * BLOCK_BYTES);
-      if (!isWanted) {
+      if (!isWanted || !topics.test(report.identity().partition().topic())) {
         continue;
       }
       long limit = isSealed || !isRunning ? sizeBytes : BLOCK_BYTES;

@@ -14,7 +14,7 @@ import java.util.Set;
 /// A node's disk is slow, broken or full. Proof: the node counts the operations that suffered. A
 /// node must end by itself after a sync that failed, may after a write that failed for want of
 /// space, and is started again.
-final class DiskFault implements Fault {
+final class DiskFault implements BackgroundFault {
   /// The node looks at the file ten times a second and tells as often.
   private static final long TOLD_WITHIN_MILLIS = 500;
 
@@ -78,6 +78,11 @@ final class DiskFault implements Fault {
       return 0;
     }
     return Long.parseLong(told.getProperty(count, "0"));
+  }
+
+  @Override
+  public Witness watch() throws IOException {
+    return Witness.counting(this::bitten, "operations " + count);
   }
 
   @Override

@@ -1,9 +1,11 @@
 package io.floe.multijvm.fault;
 
+import io.floe.multijvm.cluster.Service;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// What can be done to a cluster.
 public enum FaultKind {
@@ -40,7 +42,14 @@ public enum FaultKind {
   BIT_FLIP_WHILE_DOWN(Group.ROT, "a node is killed, bits of its segments change, it is started"),
   DISK_WIPED(Group.WIPE, "a node is killed, its disk wiped, and it comes back as a new one"),
   ROLLING_RESTART(Group.RESTART, "each node in turn is stopped and started"),
-  NODE_COMES_AND_GOES(Group.MEMBERS, "a node is added, drained and removed");
+  NODE_COMES_AND_GOES(Group.MEMBERS, "a node is added, drained and removed"),
+  STORE_REFUSES(Group.STORE, "the object store answers each request with 503"),
+  STORE_SLOW(Group.STORE, "each request to the object store takes 3 s longer"),
+  STORE_TRUNCATES(Group.STORE, "the object store's responses end in the middle of their bodies"),
+  STORE_LOSES_RESPONSES(Group.STORE, "the object store carries requests out, and does not respond"),
+  SOURCE_KILLED(Group.SOURCE, "SIGKILL of a mirror's source, started again"),
+  SOURCE_PAUSED(Group.SOURCE, "SIGSTOP of a mirror's source"),
+  SOURCE_CUT_OFF(Group.SOURCE, "a mirror's source hears its own clients, and none of the nodes");
 
   /// Kinds that a person chooses together.
   public enum Group {
@@ -54,7 +63,9 @@ public enum FaultKind {
     ROT,
     WIPE,
     RESTART,
-    MEMBERS;
+    MEMBERS,
+    STORE,
+    SOURCE;
 
     /// The group of that name, in any case.
     ///
@@ -95,7 +106,17 @@ public enum FaultKind {
   public boolean needsNetwork() {
     return switch (group) {
       case PARTITION, LOSS, DATA, CONTROL -> true;
-      case KILL, PAUSE, DISK, ROT, WIPE, RESTART, MEMBERS -> false;
+      case KILL, PAUSE, DISK, ROT, WIPE, RESTART, MEMBERS, STORE -> false;
+      case SOURCE -> this == SOURCE_CUT_OFF;
+    };
+  }
+
+  /// The system beside the nodes that it hits; null if it hits the nodes.
+  public @Nullable Service service() {
+    return switch (group) {
+      case STORE -> Service.OBJECT_STORE;
+      case SOURCE -> Service.MIRROR_SOURCE;
+      default -> null;
     };
   }
 

@@ -54,11 +54,54 @@ public final class Faults {
       case DISK_WIPED -> new WipeFault(cluster, any);
       case ROLLING_RESTART -> new RollingRestartFault(cluster);
       case NODE_COMES_AND_GOES -> new GuestFault(cluster);
-      case SLOW_SYNC ->
-          new DiskFault(cluster, any, "sync-delay-millis=300", "delayed", Ending.NEVER);
+      case SLOW_SYNC -> slowSyncs(any);
       case FAILED_SYNC -> new DiskFault(cluster, any, "sync-fails=true", "failed", Ending.MUST);
       case DISK_FULL -> new DiskFault(cluster, any, "no-space=true", "refused", Ending.MAY);
+      case STORE_REFUSES,
+          STORE_SLOW,
+          STORE_TRUNCATES,
+          STORE_LOSES_RESPONSES,
+          SOURCE_KILLED,
+          SOURCE_PAUSED,
+          SOURCE_CUT_OFF ->
+          ofService(step.kind());
     };
+  }
+
+  /// The background of another fault, whose victim it spares. All nodes run.
+  BackgroundFault behind(Fault foreground, Schedule.Background background) {
+    if (background.kind().service() != null) {
+      return ofService(background.kind());
+    }
+    List<Integer> others =
+        cluster.ids().stream().filter(id -> !foreground.disturbed().contains(id)).toList();
+    int other = others.get(background.draw() % others.size());
+    return switch (background.kind()) {
+      case PAUSE -> pause(other);
+      case ISOLATE -> isolate(Set.of(other));
+      case DATA_LOST_OF_ONE -> withoutData(Set.of(other));
+      case LOSS -> lossy();
+      case SLOW_SYNC -> slowSyncs(other);
+      default -> throw new IllegalArgumentException(background.kind() + " is no background fault");
+    };
+  }
+
+  private BackgroundFault ofService(FaultKind kind) {
+    int source = TestCluster.SOURCE_NODE;
+    return switch (kind) {
+      case STORE_REFUSES -> StoreFault.refusing(cluster.bucket().proxy());
+      case STORE_SLOW -> StoreFault.slow(cluster.bucket().proxy());
+      case STORE_TRUNCATES -> StoreFault.truncating(cluster.bucket().proxy());
+      case STORE_LOSES_RESPONSES -> StoreFault.losingResponses(cluster.bucket().proxy());
+      case SOURCE_KILLED -> new SourceFault(new KillFault(cluster.source(), Set.of(source)));
+      case SOURCE_PAUSED -> new SourceFault(new PauseFault(cluster.source(), source));
+      case SOURCE_CUT_OFF -> new SourceFault(new CutOffFault(cluster, source));
+      default -> throw new IllegalArgumentException(kind + " is no fault of a service");
+    };
+  }
+
+  private BackgroundFault slowSyncs(int victim) {
+    return new DiskFault(cluster, victim, "sync-delay-millis=300", "delayed", Ending.NEVER);
   }
 
   public Fault kill(Set<Integer> victims) {
@@ -85,12 +128,12 @@ public final class Faults {
     throw new IOException("no node says who writes");
   }
 
-  public Fault pause(int victim) {
+  public BackgroundFault pause(int victim) {
     return new PauseFault(cluster, victim);
   }
 
   /// These nodes and the others do not hear each other.
-  public Fault isolate(Set<Integer> some) {
+  public BackgroundFault isolate(Set<Integer> some) {
     List<Link> links = new ArrayList<>();
     for (int inside : new TreeSet<>(some)) {
       for (int outside : cluster.ids()) {
@@ -132,13 +175,13 @@ public final class Faults {
     return LossFault.cut(cluster.network(), "cut all", links(all), all);
   }
 
-  private Fault lossy() {
+  private BackgroundFault lossy() {
     TreeSet<Integer> all = new TreeSet<>(cluster.ids());
     return LossFault.lossy(cluster.network(), links(all), all);
   }
 
   /// Data planes of these nodes and all others do not hear each other; their metadata does.
-  public Fault withoutData(Set<Integer> some) {
+  public BackgroundFault withoutData(Set<Integer> some) {
     return LossFault.withoutData(cluster.network(), links(some), new TreeSet<>(cluster.ids()));
   }
 

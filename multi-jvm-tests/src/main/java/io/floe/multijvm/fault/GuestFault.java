@@ -4,13 +4,8 @@ import io.floe.model.NodeId;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.cluster.Tool;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /// A node comes to the cluster, gets its share, and is drained and removed in the end. Proof: it
 /// held replicas meanwhile, and holds none afterwards.
@@ -113,13 +108,7 @@ final class GuestFault implements Fault {
           return true;
         });
     cluster.kill(guest);
-    List<Path> files;
-    try (Stream<Path> walk = Files.walk(cluster.dataDir(guest))) {
-      files = walk.sorted(Comparator.reverseOrder()).toList();
-    }
-    for (Path file : files) {
-      Files.delete(file);
-    }
+    cluster.wipe(guest);
     long left = heldByGuest();
     return new Proof(
         held > 0 && left == 0, "node " + guest + " held " + held + " segments, " + left + " now");

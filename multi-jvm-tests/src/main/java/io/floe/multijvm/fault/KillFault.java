@@ -1,12 +1,14 @@
 package io.floe.multijvm.fault;
 
+import io.floe.multijvm.cluster.NodeView;
 import io.floe.multijvm.cluster.TestCluster;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 
 /// SIGKILL of some nodes at once; in the end they are started again. Proof: that of [Killing].
-final class KillFault implements Fault {
+final class KillFault implements BackgroundFault {
   private final TestCluster cluster;
   private final Set<Integer> victims;
   private final Set<Integer> disturbed;
@@ -33,6 +35,26 @@ final class KillFault implements Fault {
   @Override
   public void inject() throws IOException, InterruptedException {
     proof = Killing.of(cluster, victims);
+  }
+
+  @Override
+  public Witness watch() {
+    boolean wereDown = areDown();
+    return () ->
+        wereDown && areDown()
+            ? new Proof(true, victims + " answered neither before nor afterwards")
+            : new Proof(false, "one of " + victims + " answered");
+  }
+
+  private boolean areDown() {
+    for (int victim : victims) {
+      try (NodeView view = new NodeView(cluster.endpoint(victim), Duration.ofSeconds(1))) {
+        if (view.answers()) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
   @Override

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// Nodes do not hear some others, or hear less of them. Proof: each rule lost packets.
-final class LossFault implements Fault {
+final class LossFault implements BackgroundFault {
   /// A direction.
   record Link(int from, int to) {
     @Override
@@ -43,22 +43,22 @@ final class LossFault implements Fault {
   }
 
   /// Loses everything on these links.
-  static Fault cut(Network network, String name, List<Link> links, Set<Integer> disturbed) {
+  static LossFault cut(Network network, String name, List<Link> links, Set<Integer> disturbed) {
     return new LossFault(network, name, links, disturbed, Loss.ALL);
   }
 
   /// Loses some packets on these links.
-  static Fault lossy(Network network, List<Link> links, Set<Integer> disturbed) {
+  static LossFault lossy(Network network, List<Link> links, Set<Integer> disturbed) {
     return new LossFault(network, "lose " + PER_MILLE / 10 + " % of", links, disturbed, Loss.SOME);
   }
 
   /// Loses what the metadata group and the membership say to each other on these links.
-  static Fault withoutControl(Network network, List<Link> links, Set<Integer> disturbed) {
+  static LossFault withoutControl(Network network, List<Link> links, Set<Integer> disturbed) {
     return new LossFault(network, "lose the streams of", links, disturbed, Loss.STREAMS);
   }
 
   /// Loses what the data planes say to each other on these links.
-  static Fault withoutData(Network network, List<Link> links, Set<Integer> disturbed) {
+  static LossFault withoutData(Network network, List<Link> links, Set<Integer> disturbed) {
     return new LossFault(network, "lose the datagrams of", links, disturbed, Loss.DATAGRAMS);
   }
 
@@ -85,6 +85,19 @@ final class LossFault implements Fault {
   }
 
   @Override
+  public Witness watch() throws IOException {
+    return Witness.counting(this::lost, "packets lost");
+  }
+
+  private long lost() throws IOException {
+    long sum = 0;
+    for (Link link : links) {
+      sum += network.lost(link.from(), link.to());
+    }
+    return sum;
+  }
+
+  @Override
   public Proof end() throws IOException {
     List<String> counts = new ArrayList<>();
     boolean isBitten = true;
@@ -93,7 +106,9 @@ final class LossFault implements Fault {
       isBitten &= lost > 0;
       counts.add(link + ": " + lost);
     }
-    network.heal();
+    for (Link link : links) {
+      network.heal(link.to());
+    }
     return new Proof(isBitten, "packets lost " + counts);
   }
 }

@@ -8,7 +8,7 @@ import java.util.Set;
 
 /// SIGSTOP of a node, in the end SIGCONT. Proof: the process is in state T at the end as at the
 /// beginning, and did not answer a request in between.
-final class PauseFault implements Fault {
+final class PauseFault implements BackgroundFault {
   private final TestCluster cluster;
   private final int victim;
   private char stateAtFirst;
@@ -46,6 +46,16 @@ final class PauseFault implements Fault {
       state = cluster.processState(victim);
     }
     return state;
+  }
+
+  @Override
+  public Witness watch() throws IOException {
+    char before = cluster.processState(victim);
+    return () -> {
+      char now = cluster.processState(victim);
+      return new Proof(
+          before == 'T' && now == 'T', "node " + victim + " in state " + before + " and " + now);
+    };
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.floe.multijvm.fault;
 
 import io.floe.multijvm.cluster.NodeView;
+import io.floe.multijvm.cluster.StoredSegments;
 import io.floe.multijvm.cluster.TestCluster;
+import io.floe.storage.format.StoreLayout;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -118,7 +120,7 @@ final class RepairFault implements Fault {
     long end = System.nanoTime() + COPY_LIMIT.toNanos();
     while (System.nanoTime() < end) {
       // The process is stopped first: only then is there time to see, and to act.
-      if (!unfinished(store()).isEmpty()) {
+      if (!unfinished().isEmpty()) {
         cluster.pause(target);
         Optional<Copy> copy = awaitStopped() ? underWay() : Optional.empty();
         if (copy.isPresent()) {
@@ -139,12 +141,16 @@ final class RepairFault implements Fault {
     return cluster.processState(target) == 'T';
   }
 
-  private Path store() {
-    return cluster.dataDir(target).resolve("store");
+  private Set<Long> unfinished() throws IOException {
+    Set<Long> segments = new TreeSet<>();
+    for (StoreLayout store : StoredSegments.stores(cluster, target)) {
+      segments.addAll(unfinished(store.directory()));
+    }
+    return segments;
   }
 
   private Optional<Copy> underWay() throws IOException {
-    Set<Long> unfinished = unfinished(store());
+    Set<Long> unfinished = unfinished();
     return unfinished.isEmpty()
         ? Optional.empty()
         : lastBegun(Files.readString(cluster.log(target)), unfinished);

@@ -1,18 +1,22 @@
 package io.floe.multijvm.fault;
 
 import io.floe.api.admin.ReplicaCheck;
+import io.floe.model.TopicId;
+import io.floe.model.metadata.TopicRecord;
+import io.floe.multijvm.cluster.StoredSegments;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.cluster.Tool;
+import io.floe.storage.format.StoreLayout;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /// Bits change in a node's segments, sealed and open. In the end the node is asked to verify its
 /// copies until all are sound. Proof: it found as many sealed ones damaged as were changed and are
@@ -58,27 +62,42 @@ final class RotFault implements Fault {
 
   @Override
   public void inject() throws IOException, InterruptedException {
-    Path store = cluster.dataDir(victim).resolve("store");
-    awaitSealed(store);
+    List<Path> stores =
+        StoredSegments.stores(cluster, victim).stream().map(StoreLayout::directory).toList();
+    Set<TopicId> lasting = awaitSealedThatLasts();
     if (when == When.DOWN) {
       cluster.kill(victim);
     }
-    flipped = BitFlips.in(store, random, SEALED, OPEN, when == When.RUNNING);
+    boolean isRunning = when == When.RUNNING;
+    // A rewrite or an eviction may remove a replica before it is verified, so one must be safe from
+    // both.
+    flipped = new ArrayList<>(BitFlips.in(stores, lasting::contains, random, 1, 0, isRunning));
+    flipped.addAll(BitFlips.in(stores, _ -> true, random, SEALED - 1, OPEN, isRunning));
   }
 
   /// With large segments or few records it takes a while until there is one that can be verified.
-  private static void awaitSealed(Path store) throws IOException, InterruptedException {
+  ///
+  /// @return the topics that are neither compacted nor tiered
+  private Set<TopicId> awaitSealedThatLasts() throws IOException, InterruptedException {
     long end = System.nanoTime() + SEALED_LIMIT.toNanos();
-    while (System.nanoTime() < end) {
-      try (Stream<Path> files = Files.walk(store.resolve("segments"))) {
-        if (files.anyMatch(file -> file.toString().endsWith(".footer"))) {
-          return;
-        }
-      } catch (UncheckedIOException walkedWhileOneWent) {
-        // Again.
+    while (true) {
+      List<TopicRecord> lasting =
+          Tool.retry(cluster, victim, SEALED_LIMIT, StoredSegments::metadata).topics().stream()
+              .filter(topic -> !topic.isCompacted() && !topic.isTiered())
+              .toList();
+      if (lasting.stream().anyMatch(this::hasFooter) || System.nanoTime() > end) {
+        return lasting.stream().map(TopicRecord::id).collect(Collectors.toSet());
       }
       Thread.sleep(500);
     }
+  }
+
+  private boolean hasFooter(TopicRecord topic) {
+    List<StoreLayout> stores = StoredSegments.stores(cluster, victim);
+    return topic.partitions().stream()
+        .flatMap(partition -> partition.chain().stream())
+        .anyMatch(
+            segment -> stores.stream().anyMatch(store -> Files.exists(store.footer(segment.id()))));
   }
 
   @Override

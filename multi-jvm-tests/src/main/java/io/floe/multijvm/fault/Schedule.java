@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /// Which faults come when: a pure function of its arguments, so that a seed says it all. Kinds come
 /// in shuffled rounds, so that each comes before any comes twice; a round begins with one kind of
 /// each group, so that also a short run has something of everything.
 ///
-/// @param steps one after the other; at most one fault is there at a time
+/// @param steps one after the other
 public record Schedule(long seed, List<Step> steps) {
   private static final long QUIET_MIN_MILLIS = 1_500;
   private static final long QUIET_MAX_MILLIS = 4_000;
@@ -23,22 +25,60 @@ public record Schedule(long seed, List<Step> steps) {
     steps = List.copyOf(steps);
   }
 
-  /// One fault.
+  /// A second fault, which begins before that of a step and ends after it.
+  ///
+  /// @param draw chooses its victim: any number
+  public record Background(FaultKind kind, int draw) {}
+
+  /// One fault, or two that overlap.
   ///
   /// @param quiet before it
   /// @param draw chooses its victim: any number
   /// @param hold how long it stays
-  public record Step(int number, FaultKind kind, Duration quiet, int draw, Duration hold) {
+  public record Step(
+      int number,
+      FaultKind kind,
+      Duration quiet,
+      int draw,
+      Duration hold,
+      @Nullable Background background) {
+    public Step {
+      if (background != null && !Overlaps.isAllowed(background.kind(), kind)) {
+        throw new IllegalArgumentException(kind + " may not happen during " + background.kind());
+      }
+    }
+
+    public Step(int number, FaultKind kind, Duration quiet, int draw, Duration hold) {
+      this(number, kind, quiet, draw, hold, null);
+    }
+
+    /// This step with a background.
+    public Step during(FaultKind other, int otherDraw) {
+      return new Step(number, kind, quiet, draw, hold, new Background(other, otherDraw));
+    }
+
+    /// The kinds of its one or two faults.
+    public List<FaultKind> kinds() {
+      return background == null ? List.of(kind) : List.of(background.kind(), kind);
+    }
+
     @Override
     public String toString() {
       return String.format(
           Locale.ROOT,
-          "%2d. after %.1f s: %s for %.1f s (draw %d)",
+          "%2d. after %.1f s: %s for %.1f s (draw %d)%s",
           number,
           quiet.toMillis() / 1e3,
           kind.name().toLowerCase(Locale.ROOT),
           hold.toMillis() / 1e3,
-          draw);
+          draw,
+          background == null
+              ? ""
+              : " during "
+                  + background.kind().name().toLowerCase(Locale.ROOT)
+                  + " (draw "
+                  + background.draw()
+                  + ")");
     }
   }
 
@@ -103,6 +143,35 @@ public record Schedule(long seed, List<Step> steps) {
     // No kind takes two minutes.
     Schedule longer = of(seed, kinds, Duration.ofMinutes(2L * kinds.size()));
     return new Schedule(seed, longer.steps().subList(0, kinds.size()));
+  }
+
+  /// The same steps, of which every second one that can have a background gets one. The others stay
+  /// single, so that the object store and the source also work for much of the time.
+  ///
+  /// @param kinds from which the backgrounds are drawn
+  public Schedule withOverlaps(List<FaultKind> kinds) {
+    // Its own draws leave those of the steps as they are.
+    SplittableRandom random = new SplittableRandom(seed);
+    List<Step> overlapped = new ArrayList<>();
+    int possible = 0;
+    for (Step step : steps) {
+      List<FaultKind> allowed =
+          kinds.stream().filter(kind -> Overlaps.isAllowed(kind, step.kind())).toList();
+      if (allowed.isEmpty() || possible++ % 2 == 1) {
+        overlapped.add(step);
+        continue;
+      }
+      // A fault of a service fits almost every step, so the rarer pairs of nodes' faults go first.
+      List<FaultKind> ofNodes = allowed.stream().filter(kind -> kind.service() == null).toList();
+      List<FaultKind> from = ofNodes.isEmpty() || random.nextInt(3) == 0 ? allowed : ofNodes;
+      overlapped.add(step.during(from.get(random.nextInt(from.size())), random.nextInt(1000)));
+    }
+    return new Schedule(seed, overlapped);
+  }
+
+  /// Whether any step has two faults.
+  public boolean hasOverlaps() {
+    return steps.stream().anyMatch(step -> step.background() != null);
   }
 
   private static Duration millis(Random random, long min, long max) {

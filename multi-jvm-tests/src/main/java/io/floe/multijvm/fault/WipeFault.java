@@ -6,20 +6,20 @@ import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.TopicSegments;
 import io.floe.cli.process.NodeProcess;
 import io.floe.model.NodeId;
+import io.floe.multijvm.cluster.StoredSegments;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.cluster.Tool;
+import io.floe.storage.format.StoreLayout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// A node's disk is wiped while it is down. The node takes its former place by itself, and is
+/// A node's disks are wiped while it is down. The node takes its former place by itself, and is
 /// filled; an operator only gives up what no other disk had, which is topics of a single copy.
 /// Proof: the directory was there, and the new store holds segments in the end.
 final class WipeFault implements Fault {
@@ -47,13 +47,18 @@ final class WipeFault implements Fault {
     return Set.of(victim);
   }
 
-  private Path store() {
-    return cluster.dataDir(victim).resolve("store");
+  /// On the disk that has the fewest.
+  private long files() throws IOException {
+    long fewest = Long.MAX_VALUE;
+    for (StoreLayout store : StoredSegments.stores(cluster, victim)) {
+      fewest = Math.min(fewest, files(store.directory()));
+    }
+    return fewest;
   }
 
-  private long files() throws IOException {
-    while (Files.exists(store())) {
-      try (Stream<Path> files = Files.walk(store())) {
+  private static long files(Path store) throws IOException {
+    while (Files.exists(store)) {
+      try (Stream<Path> files = Files.walk(store)) {
         return files.filter(Files::isRegularFile).count();
       } catch (UncheckedIOException e) {
         if (!(e.getCause() instanceof NoSuchFileException)) {
@@ -69,13 +74,7 @@ final class WipeFault implements Fault {
   public void inject() throws IOException, InterruptedException {
     cluster.kill(victim);
     filesBefore = files();
-    List<Path> all;
-    try (Stream<Path> walk = Files.walk(cluster.dataDir(victim))) {
-      all = walk.sorted(Comparator.reverseOrder()).toList();
-    }
-    for (Path file : all) {
-      Files.delete(file);
-    }
+    cluster.wipe(victim);
   }
 
   /// Never more than that: a record of which others have copies must not need it.
@@ -95,30 +94,46 @@ final class WipeFault implements Fault {
 
   /// Until one more disk may go: two that go before the first was made good are more than three
   /// copies, or three voters, bear.
+  ///
+  /// The repairs of a thousand partitions take minutes, so the limit is for repairs that stand
+  /// still.
   private void awaitRepaired(int via) throws IOException, InterruptedException {
-    long end = System.nanoTime() + LIMIT.toNanos();
-    while (!Tool.retry(cluster, via, LIMIT, this::bearsAnotherLoss)) {
-      if (System.nanoTime() > end) {
-        throw new IOException("what node " + victim + " had is not made good");
+    long fewest = Long.MAX_VALUE;
+    long end = 0;
+    for (long left = unrepaired(via); left > 0; left = unrepaired(via)) {
+      if (left < fewest) {
+        fewest = left;
+        end = System.nanoTime() + LIMIT.toNanos();
+      } else if (System.nanoTime() > end) {
+        throw new IOException(
+            left + " voters and segments of node " + victim + " are not replaced");
       }
-      Thread.sleep(1_000);
+      Thread.sleep(2_000);
     }
   }
 
-  private boolean bearsAnotherLoss(ClusterConnection log) {
-    long voters =
-        log.cluster().describe().nodes().stream()
-            .filter(ClusterDescription.ClusterNode::isVoter)
-            .count();
-    return voters >= Math.min(VOTERS, cluster.ids().size())
-        && log.topics().listAll().stream()
-            .flatMap(topic -> log.segments().list(topic).segments().stream())
-            .allMatch(WipeFault::hasSpareCopy);
+  /// The missing voters, and the segments that would not survive another loss.
+  private long unrepaired(int via) throws IOException, InterruptedException {
+    return Tool.retry(
+        cluster,
+        via,
+        LIMIT,
+        log -> {
+          long voters =
+              log.cluster().describe().nodes().stream()
+                  .filter(ClusterDescription.ClusterNode::isVoter)
+                  .count();
+          return Math.max(0, Math.min(VOTERS, cluster.ids().size()) - voters)
+              + log.topics().listAll().stream()
+                  .flatMap(topic -> log.segments().list(topic).segments().stream())
+                  .filter(segment -> !hasSpareCopy(segment))
+                  .count();
+        });
   }
 
-  private static boolean hasSpareCopy(TopicSegments.Segment segment) {
+  static boolean hasSpareCopy(TopicSegments.Segment segment) {
     int needed = segment.isSealed() ? 1 : segment.recoveryQuorum();
-    return segment.replicas().size() == 1 || segment.live().size() > needed;
+    return segment.isEvicted() || segment.replicas().size() == 1 || segment.live().size() > needed;
   }
 
   @Override

@@ -20,6 +20,10 @@ public record Event(
     String key,
     String value,
     String note) {
+  Event withProcess(String other) {
+    return new Event(nanos, other, node, type, operation, function, key, value, note);
+  }
+
   /// How far an operation is.
   public enum Type {
     /// It begins.

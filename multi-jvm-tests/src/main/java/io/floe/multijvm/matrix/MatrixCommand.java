@@ -3,20 +3,15 @@ package io.floe.multijvm.matrix;
 import io.floe.model.FileTrees;
 import io.floe.multijvm.check.Finding;
 import io.floe.multijvm.cluster.ClusterOptions;
+import io.floe.multijvm.cluster.Service;
+import io.floe.multijvm.cluster.TestBucket;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.fault.FaultKind;
 import io.floe.multijvm.fault.Schedule;
 import io.floe.multijvm.history.HistoryFile;
 import io.floe.multijvm.net.Network;
 import io.floe.multijvm.net.Networks;
-import io.floe.multijvm.workload.BothWorkload;
-import io.floe.multijvm.workload.CompactionWorkload;
-import io.floe.multijvm.workload.GroupWorkload;
-import io.floe.multijvm.workload.LogWorkload;
-import io.floe.multijvm.workload.QueueWorkload;
-import io.floe.multijvm.workload.TieredWorkload;
-import io.floe.multijvm.workload.TopicWorkload;
-import io.floe.multijvm.workload.TransactionWorkload;
+import io.floe.multijvm.workload.EverythingWorkload;
 import io.floe.multijvm.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +20,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -47,6 +44,8 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  floe dev matrix --minutes 16 --report report.md",
       "  floe dev matrix --secure",
+      "  floe dev matrix --workload everything --minutes 2",
+      "  floe dev matrix --full --report report.md",
       "  floe dev matrix --seed 17 --minutes 2 --faults kill,partition",
       "  floe dev matrix --minutes 0 --restarts 20",
       "  floe dev matrix --minutes 0 --failovers 10",
@@ -59,24 +58,10 @@ public final class MatrixCommand implements Callable<Integer> {
   private static final int RUN_MINUTES_MAX = 2;
   private static final String ALL = "all";
 
-  /// The others are parts of the first one.
-  private static final List<String> ROTATION =
-      List.of(
-          "both",
-          "rolling",
-          "many",
-          "large",
-          "groups",
-          "transactions",
-          "compaction",
-          "thousand",
-          "tiered-log",
-          "tiered-transactions",
-          "tiered-compaction",
-          "queues",
-          "queues-transactions",
-          "queues-compaction",
-          "tiered-queues");
+  private static final int MINUTES_DEFAULT = 16;
+
+  /// What `--full` gives the workload `everything`.
+  private static final int FULL_MINUTES_OF_EVERYTHING = 60;
 
   /// Beside the history of a run: the name of its workload.
   private static final String WORKLOAD_FILE = "workload";
@@ -85,10 +70,15 @@ public final class MatrixCommand implements Callable<Integer> {
       names = "--minutes",
       paramLabel = "M",
       description =
-          "Minutes of faults in total, in runs of two (default: ${DEFAULT-VALUE}; 30 go once round"
-              + " all workloads).",
-      defaultValue = "16")
-  int minutes;
+          "Minutes of faults in total, in runs of two (default: "
+              + MINUTES_DEFAULT
+              + "; 38 go once round all workloads).")
+  @Nullable Integer minutes;
+
+  @Option(
+      names = "--full",
+      description = "Run every workload once, and the workload everything for an hour of faults.")
+  boolean isFull;
 
   @Option(
       names = "--seed",
@@ -101,8 +91,8 @@ public final class MatrixCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "GROUP",
       description =
-          "kill, pause, partition, loss, data, control, disk, rot, wipe, restart, members, or all"
-              + " of them: ${DEFAULT-VALUE}, the default.",
+          "kill, pause, partition, loss, data, control, disk, rot, wipe, restart, members, store,"
+              + " source, or all of them: ${DEFAULT-VALUE}, the default.",
       defaultValue = ALL)
   List<String> faults = new ArrayList<>();
 
@@ -117,10 +107,19 @@ public final class MatrixCommand implements Callable<Integer> {
               + " keyed records and tombstones in a compacted topic (compaction),"
               + " a share group whose workers crash and stall (queues, queues-transactions,"
               + " queues-compaction),"
-              + " one of these with its topics in an object store (such as tiered-log),"
+              + " one of these with its topics in a directory or an S3 server (such as tiered-log and s3-log),"
+              + " schema registrations (schemas), a mirror of another node (mirror),"
+              + " all features at once, secured and with two disks a node (everything),"
               + " or another one in each run (${DEFAULT-VALUE}, the default).",
       defaultValue = ALL)
   String workload = ALL;
+
+  @Option(
+      names = "--overlap",
+      negatable = true,
+      description =
+          "Let some faults happen during a second one (default: only under the workload everything).")
+  @Nullable Boolean overlaps;
 
   @Option(
       names = "--nodes",
@@ -174,6 +173,9 @@ public final class MatrixCommand implements Callable<Integer> {
       description = "Run nothing, judge the history of an earlier run.")
   @Nullable Path check;
 
+  /// A run before it begins.
+  record Planned(String workload, int minutes, Schedule schedule) {}
+
   private final MatrixProgress progress = new MatrixProgress();
 
   public static void main(String[] arguments) {
@@ -184,34 +186,37 @@ public final class MatrixCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (check != null) {
-      List<Finding> findings = clients(workloadOf(check)).check(HistoryFile.read(check));
+      String name = workloadOf(check);
+      List<Finding> findings = valid(() -> Workloads.named(name)).check(HistoryFile.read(check));
       findings.forEach(System.out::println);
       System.out.println(findings.size() + " findings in " + check);
       return findings.isEmpty() ? 0 : 1;
     }
     // Refused now, not after minutes of faults.
-    var _ = clients(workloadOfRun(0));
-    var _ = kinds(workloadOfRun(0));
+    long firstSeed = seed == null ? System.currentTimeMillis() % 1_000_000 : seed;
+    List<Planned> plan = valid(() -> plan(firstSeed));
     if (failovers > 0) {
-      var _ = records(workloadOfFailovers());
+      var _ = valid(() -> Workloads.records(workloadOfFailovers()));
     }
-    MatrixReport result = new MatrixReport(nodes, faults, minutes);
-    long next = seed == null ? System.currentTimeMillis() % 1_000_000 : seed;
-    int left = minutes;
-    for (int run = 0; left > 0; run++) {
-      int length = Math.min(left, RUN_MINUTES_MAX);
-      String name = workloadOfRun(run);
-      Schedule schedule = Schedule.of(next, kinds(name), Duration.ofMinutes(length));
-      String replay = replay(next, length, name);
-      result.add(run(name, schedule, replay), name, replay);
-      left -= length;
-      next++;
+    if (!TestBucket.isInstalled()
+        && plan.stream()
+            .anyMatch(run -> Workloads.services(run.workload()).contains(Service.OBJECT_STORE))) {
+      throw invalid(TestBucket.MISSING);
+    }
+    MatrixReport result =
+        new MatrixReport(nodes, faults, plan.stream().mapToInt(Planned::minutes).sum());
+    for (Planned run : plan) {
+      result.add(run(run), run.workload(), replay(run));
+      // An interrupted series keeps the results that it has.
+      if (report != null) {
+        result.write(report);
+      }
     }
     if (restarts > 0) {
       result.add(restart());
     }
     if (failovers > 0) {
-      result.add(failOver(next));
+      result.add(failOver(firstSeed + plan.size()));
     }
     progress.done();
     System.out.print(result.text());
@@ -222,8 +227,42 @@ public final class MatrixCommand implements Callable<Integer> {
     return result.isClean() ? 0 : 1;
   }
 
+  /// The runs that the options ask for.
+  ///
+  /// Errors: `IllegalArgumentException` if they do not fit together.
+  List<Planned> plan(long firstSeed) {
+    if (isFull && (minutes != null || !workload.equals(ALL))) {
+      throw new IllegalArgumentException("--full sets the minutes and the workloads itself");
+    }
+    var _ = kinds(workloadOfRun(0));
+    int left =
+        isFull
+            ? (Workloads.ROTATION.size() - 1) * RUN_MINUTES_MAX + FULL_MINUTES_OF_EVERYTHING
+            : Objects.requireNonNullElse(minutes, MINUTES_DEFAULT);
+    List<Planned> plan = new ArrayList<>();
+    for (; left > 0; left -= RUN_MINUTES_MAX) {
+      int length = Math.min(left, RUN_MINUTES_MAX);
+      String name = workloadOfRun(plan.size());
+      List<FaultKind> kinds = kinds(name);
+      Schedule schedule = Schedule.of(firstSeed + plan.size(), kinds, Duration.ofMinutes(length));
+      boolean isOverlapped =
+          Objects.requireNonNullElse(overlaps, name.equals(EverythingWorkload.NAME));
+      plan.add(new Planned(name, length, isOverlapped ? schedule.withOverlaps(kinds) : schedule));
+    }
+    if (Boolean.TRUE.equals(overlaps)
+        && plan.stream().noneMatch(run -> run.schedule().hasOverlaps())) {
+      throw new IllegalArgumentException("--overlap: no two faults of these runs may overlap");
+    }
+    return plan;
+  }
+
   private String workloadOfRun(int run) {
-    return workload.equals(ALL) ? ROTATION.get(run % ROTATION.size()) : workload;
+    if (isFull && run >= Workloads.ROTATION.size()) {
+      return EverythingWorkload.NAME;
+    }
+    return workload.equals(ALL)
+        ? Workloads.ROTATION.get(run % Workloads.ROTATION.size())
+        : workload;
   }
 
   private String workloadOfFailovers() {
@@ -238,55 +277,12 @@ public final class MatrixCommand implements Callable<Integer> {
         : workloadOfRun(0);
   }
 
-  /// For a workload that is not started.
-  private Workload clients(String name) {
-    return clients(name, Path.of(""));
-  }
-
-  private Workload clients(String name, Path place) {
-    if (name.startsWith(TieredWorkload.PREFIX)
-        && !name.endsWith("topics")
-        && !name.endsWith("both")) {
-      return new TieredWorkload(
-          clients(name.substring(TieredWorkload.PREFIX.length())), place.resolve("objects"));
+  private <T> T valid(Supplier<T> fromOptions) {
+    try {
+      return fromOptions.get();
+    } catch (IllegalArgumentException e) {
+      throw invalid(String.valueOf(e.getMessage()));
     }
-    return switch (name) {
-      case "topics" -> new TopicWorkload(60);
-      case "both" -> new BothWorkload(new TopicWorkload(120), records(name));
-      case "groups" -> new BothWorkload(records(name), new GroupWorkload(LogWorkload.Shape.MIXED));
-      case "transactions" -> new TransactionWorkload(50);
-      case "compaction" -> new CompactionWorkload(100);
-      case "queues" -> new QueueWorkload(QueueWorkload.Variant.PLAIN);
-      case "queues-transactions" -> new QueueWorkload(QueueWorkload.Variant.TRANSACTIONAL);
-      case "queues-compaction" -> new QueueWorkload(QueueWorkload.Variant.COMPACTED);
-      default -> records(name);
-    };
-  }
-
-  /// The part of the workload that sends records.
-  private LogWorkload records(String name) {
-    return switch (name) {
-      case "log", "both", "groups" -> new LogWorkload(50);
-      case "many" -> new LogWorkload(300, LogWorkload.Shape.MANY);
-      case "large" -> new LogWorkload(300, LogWorkload.Shape.LARGE);
-      case "rolling" -> new LogWorkload(50, LogWorkload.Shape.ROLLING);
-      case "thousand" -> new LogWorkload(1_000, LogWorkload.Shape.THOUSAND);
-      case "topics",
-          "transactions",
-          "compaction",
-          "queues",
-          "queues-transactions",
-          "queues-compaction" ->
-          throw invalid("--failovers needs a workload with plain records");
-      default ->
-          throw invalid(
-              "--workload: no '"
-                  + name
-                  + "': all, topics, log, both, many, large, rolling, thousand, groups,"
-                  + " transactions, compaction, tiered-log, tiered-transactions,"
-                  + " tiered-compaction, queues, queues-transactions, queues-compaction,"
-                  + " tiered-queues");
-    };
   }
 
   private CommandLine.ParameterException invalid(String message) {
@@ -295,18 +291,7 @@ public final class MatrixCommand implements Callable<Integer> {
 
   /// The kinds that were chosen and can be there under a workload.
   private List<FaultKind> kinds(String name) {
-    List<FaultKind> kinds =
-        chosen().stream()
-            .filter(kind -> !kind.needsRecords() || !name.equals("topics"))
-            .filter(kind -> !kind.needsRolls() || !name.equals("thousand"))
-            .filter(kind -> !kind.needsQueue() || name.contains(QueueWorkload.NAME))
-            // A rewrite or an eviction may remove a flipped replica before the fault can prove its
-            // effect.
-            .filter(
-                kind ->
-                    kind.group() != FaultKind.Group.ROT
-                        || !(name.endsWith("compaction") || name.startsWith(TieredWorkload.PREFIX)))
-            .toList();
+    List<FaultKind> kinds = Workloads.faults(name, chosen());
     if (kinds.isEmpty()) {
       throw invalid("--faults: none of these can be there under --workload " + name);
     }
@@ -324,31 +309,37 @@ public final class MatrixCommand implements Callable<Integer> {
     }
   }
 
-  private String replay(long ofSeed, int length, String name) {
+  private String replay(Planned run) {
     return String.format(
         Locale.ROOT,
-        "./floe dev matrix --seed %d --minutes %d --faults %s --workload %s --nodes %d%s",
-        ofSeed,
-        length,
+        "./floe dev matrix --seed %d --minutes %d --faults %s --workload %s --nodes %d%s%s",
+        run.schedule().seed(),
+        run.minutes(),
         String.join(",", faults),
-        name,
+        run.workload(),
         nodes,
-        isSecured ? " --secure" : "");
+        isSecured ? " --secure" : "",
+        run.schedule().hasOverlaps() ? " --overlap" : " --no-overlap");
   }
 
-  private MatrixRun.Result run(String name, Schedule schedule, String replay)
-      throws IOException, InterruptedException {
-    progress.begin("seed " + schedule.seed() + ", " + name, schedule.steps().size());
+  private MatrixRun.Result run(Planned run) throws IOException, InterruptedException {
+    Schedule schedule = run.schedule();
+    progress.begin("seed " + schedule.seed() + ", " + run.workload(), schedule.steps().size());
     schedule.steps().forEach(step -> progress.detail(step.toString()));
     Path place = fresh("seed-" + schedule.seed());
-    Files.writeString(place.resolve(WORKLOAD_FILE), name + "\n");
-    Workload clients = clients(name, place);
+    Files.writeString(place.resolve(WORKLOAD_FILE), run.workload() + "\n");
+    Workload clients = Workloads.named(run.workload(), place);
     try (TestCluster cluster = cluster(place, clients::configure)) {
       MatrixRun.Result result =
           new MatrixRun(cluster, clients, schedule, progress::step).run(nodes);
-      if (!result.isClean()) {
+      if (result.isClean()) {
+        // A long series would fill the disk.
+        for (int node = 1; node <= nodes; node++) {
+          cluster.wipe(node);
+        }
+      } else {
         progress.detail("FAILED, data and logs: " + place);
-        progress.detail("again: " + replay);
+        progress.detail("again: " + replay(run));
         result.findings().forEach(finding -> progress.detail(finding.toString()));
       }
       return result;
@@ -365,7 +356,7 @@ public final class MatrixCommand implements Callable<Integer> {
   private FailoverResult failOver(long ofSeed) throws IOException, InterruptedException {
     progress.begin(failovers + " kills of a writer", failovers);
     try (TestCluster cluster = cluster(fresh("failovers"), UnaryOperator.identity())) {
-      return new FailoverRun(cluster, records(workloadOfFailovers()), progress::step)
+      return new FailoverRun(cluster, Workloads.records(workloadOfFailovers()), progress::step)
           .run(nodes, failovers, ofSeed);
     }
   }

@@ -103,7 +103,9 @@ final class MatrixReport {
             + " commit them (workload groups); transactional producers transfer amounts between partitions"
             + " (workload transactions); keyed records are compacted and compared with a model of"
             + " the latest values (workload compaction); a share group works through keyed records while"
-            + " its workers crash and stall (workload queues). Every fault proved that it bit.%n");
+            + " its workers crash and stall (workload queues); schemas are registered and looked up"
+            + " through every node (workload schemas); a mirror copies another node (workload mirror);"
+            + " or all of this runs at once (workload everything). A fault without a proof of its effect is a finding.%n");
     out.format("%n");
     out.format(
         "| seed | workload | faults | ok | refused | unknown | formed, ms | longest without an"
@@ -128,6 +130,10 @@ final class MatrixReport {
     }
     out.format("%n%s", coverage());
     out.format("%nOf each kind: %s.%n", faults());
+    List<String> overlaps = runs.stream().flatMap(run -> run.result().overlaps().stream()).toList();
+    if (!overlaps.isEmpty()) {
+      out.format("%nProved to overlap: %s.%n", String.join(", ", overlaps));
+    }
     for (Run run : runs) {
       if (!run.result().isClean()) {
         out.format("%n");
@@ -237,6 +243,8 @@ final class MatrixReport {
     json.put("outageWorstFault", run.outageWorstFault());
     ObjectNode faults = json.putObject("faults");
     run.faults().forEach((kind, count) -> faults.put(kind.name(), count));
+    var overlaps = json.putArray("overlaps");
+    run.overlaps().forEach(overlaps::add);
     ObjectNode operations = json.putObject("operations");
     run.operations().forEach((type, count) -> operations.put(type.name(), count));
     var findings = json.putArray("findings");

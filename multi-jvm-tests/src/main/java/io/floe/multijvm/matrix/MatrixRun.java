@@ -47,12 +47,14 @@ public final class MatrixRun {
   ///
   /// @param findings what must not be, faults that did not bite among it
   /// @param faults how many of each kind bit
+  /// @param overlaps the pairs of faults that were proved to be active together
   /// @param operations how many ended how
   /// @param formed time from the first start to the last READY
   public record Result(
       long seed,
       List<Finding> findings,
       Map<FaultKind, Integer> faults,
+      List<String> overlaps,
       Map<Event.Type, Integer> operations,
       Duration formed,
       long outageMedianMillis,
@@ -62,6 +64,7 @@ public final class MatrixRun {
     public Result {
       findings = List.copyOf(findings);
       faults = new TreeMap<>(faults);
+      overlaps = List.copyOf(overlaps);
       operations = new TreeMap<>(operations);
     }
 
@@ -75,11 +78,15 @@ public final class MatrixRun {
     Path file = cluster.directory().resolve("history.ndjson");
     List<Finding> findings = new ArrayList<>();
     Map<FaultKind, Integer> faults = Map.of();
+    List<String> overlaps = List.of();
     Duration formed = Duration.ZERO;
     try (History history = History.to(file)) {
       formed = cluster.form(nodes);
       progress.accept("formed in " + formed.toMillis() + " ms");
-      faults = underFaults(history, findings);
+      Nemesis nemesis = new Nemesis(cluster, new Faults(cluster), history, progress);
+      underFaults(nemesis, history, findings);
+      faults = nemesis.counts();
+      overlaps = nemesis.overlaps();
     } catch (NodeProcessException e) {
       findings.add(new Finding("did not form", "cluster", String.valueOf(e.getMessage())));
     }
@@ -87,16 +94,24 @@ public final class MatrixRun {
     if (deaths != null) {
       findings.add(new Finding("node ended", "cluster", deaths));
     }
+    progress.accept("stopping the nodes");
+    findings.addAll(stop());
+    progress.accept("checking the history");
     List<Event> events = HistoryFile.read(file);
     findings.addAll(workload.check(events));
-    findings.addAll(stop());
+    progress.accept("comparing the replicas");
     findings.addAll(
-        workload.examine(IntStream.rangeClosed(1, nodes).mapToObj(cluster::dataDir).toList()));
+        workload.examine(
+            IntStream.rangeClosed(1, nodes)
+                .mapToObj(cluster::disks)
+                .flatMap(List::stream)
+                .toList()));
     Outage outage = Outage.of(events);
     return new Result(
         schedule.seed(),
         findings,
         faults,
+        overlaps,
         count(events),
         formed,
         outage.medianMillis(),
@@ -124,10 +139,15 @@ public final class MatrixRun {
     return findings;
   }
 
-  private Map<FaultKind, Integer> underFaults(History history, List<Finding> findings)
+  private void underFaults(Nemesis nemesis, History history, List<Finding> findings)
       throws InterruptedException, IOException {
-    Workload.Running running = workload.start(cluster, history, schedule.seed());
-    Nemesis nemesis = new Nemesis(cluster, new Faults(cluster), history, progress);
+    Workload.Running running;
+    try {
+      running = workload.start(cluster, history, schedule.seed());
+    } catch (IOException e) {
+      findings.add(new Finding("did not start", "clients", String.valueOf(e.getMessage())));
+      return;
+    }
     try {
       running.awaitAcknowledged(WARM, PROGRESS_LIMIT);
       nemesis.run(schedule);
@@ -136,11 +156,14 @@ public final class MatrixRun {
       findings.add(new Finding("did not go on", "cluster", String.valueOf(e.getMessage())));
     }
     progress.accept("judging");
-    findings.addAll(running.finish());
+    try {
+      findings.addAll(running.finish());
+    } catch (IOException e) {
+      findings.add(new Finding("did not finish", "clients", String.valueOf(e.getMessage())));
+    }
     nemesis
         .withoutBite()
         .forEach(fault -> findings.add(new Finding("fault without effect", "nemesis", fault)));
-    return nemesis.counts();
   }
 
   private static Map<Event.Type, Integer> count(List<Event> events) {

@@ -3,6 +3,7 @@ package io.floe.multijvm.matrix;
 import io.floe.multijvm.check.Operation;
 import io.floe.multijvm.history.Event;
 import io.floe.multijvm.history.History;
+import io.floe.multijvm.workload.MirrorWorkload;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,7 +20,7 @@ record Outage(long medianMillis, long worstMillis, String worstFault) {
   static Outage of(List<Event> history) {
     List<Long> acknowledged = new ArrayList<>();
     for (Operation operation : Operation.of(history)) {
-      if (operation.outcome() == Event.Type.OK && !operation.argument().isEmpty()) {
+      if (operation.outcome() == Event.Type.OK && isChange(operation)) {
         acknowledged.add(operation.returnedNanos());
       }
     }
@@ -28,18 +29,23 @@ record Outage(long medianMillis, long worstMillis, String worstFault) {
     long worst = 0;
     String worstFault = "";
     Event injected = null;
+    // Two faults that overlap count as one, from the first beginning to the last end.
+    int active = 0;
+    String fault = "";
     for (Event event : history) {
       if (!event.process().equals(History.NEMESIS)) {
         continue;
       }
       if (event.function().equals("inject")) {
-        injected = event;
-      } else if (event.function().equals("end") && injected != null) {
+        boolean isFirst = active++ == 0;
+        injected = isFirst ? event : injected;
+        fault = isFirst ? event.note() : event.note() + " during " + fault;
+      } else if (event.function().equals("end") && --active == 0 && injected != null) {
         long gap = longestGap(acknowledged, injected.nanos(), event.nanos());
         longest.add(gap);
         if (gap > worst) {
           worst = gap;
-          worstFault = injected.note();
+          worstFault = fault;
         }
         injected = null;
       }
@@ -47,6 +53,13 @@ record Outage(long medianMillis, long worstMillis, String worstFault) {
     Collections.sort(longest);
     long median = longest.isEmpty() ? 0 : longest.get(longest.size() / 2);
     return new Outage(median / MILLI, worst / MILLI, worstFault);
+  }
+
+  /// A mirror's changes show in the reads of its copy, not in the writes to its source.
+  private static boolean isChange(Operation operation) {
+    return MirrorWorkload.isOurs(operation)
+        ? MirrorWorkload.isArrival(operation)
+        : !operation.argument().isEmpty();
   }
 
   /// Counts a gap that begins within the fault to its end, which may be after it.

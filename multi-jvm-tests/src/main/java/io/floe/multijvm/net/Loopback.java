@@ -75,5 +75,8 @@ final class Loopback implements Network {
   public void heal() {}
 
   @Override
+  public void heal(int to) {}
+
+  @Override
   public void close() {}
 }

@@ -264,8 +264,15 @@ final class Namespaces implements Network {
   @Override
   public void heal() throws IOException {
     for (int node : new TreeSet<>(dropping.keySet())) {
-      nft(node, "delete " + TABLE + "\n");
-      dropping.remove(node);
+      heal(node);
+    }
+  }
+
+  @Override
+  public void heal(int to) throws IOException {
+    if (dropping.containsKey(to)) {
+      nft(to, "delete " + TABLE + "\n");
+      dropping.remove(to);
     }
   }
 

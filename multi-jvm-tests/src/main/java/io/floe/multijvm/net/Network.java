@@ -69,6 +69,9 @@ public interface Network extends AutoCloseable {
   /// Everything passes again.
   void heal() throws IOException;
 
+  /// Everything that is sent to one node passes again.
+  void heal(int to) throws IOException;
+
   /// Takes it down. No process may live in it any more.
   @Override
   void close() throws IOException;

@@ -47,7 +47,7 @@ final class CompactionClients implements Workload.Running {
     writers.add(new KeyedWriter("lz4", true, shared, seeds.nextLong()));
     readers.add(new KeyedReader(bootstrap, history, PARTITIONS, 0, NEVER));
     for (int node : cluster.ids()) {
-      Duration interval = Duration.ofMillis(2_000 + seeds.nextInt(3_000));
+      Duration interval = Duration.ofMillis(pauseMillis * (20 + seeds.nextInt(30)));
       readers.add(new KeyedReader(bootstrap, history, PARTITIONS, node, interval));
     }
   }

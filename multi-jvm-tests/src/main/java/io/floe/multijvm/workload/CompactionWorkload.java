@@ -17,7 +17,8 @@ import org.apache.kafka.common.TopicPartition;
 /// Values and tombstones in a compacted topic with small segments, from idempotent and
 /// transactional producers, and readers on leaders and followers that start over all the time.
 ///
-/// @param pauseMillis between two rounds of a [KeyedWriter], on average
+/// @param pauseMillis between two rounds of a [KeyedWriter], on average; a reader starts over after
+///   20 to 50 of them
 public record CompactionWorkload(long pauseMillis) implements Workload {
 
   /// Shorter than most faults, so that tombstones expire while a node is away.

@@ -41,16 +41,13 @@ public final class KeyedProducer implements AutoCloseable {
   public KeyedProducer(String name, Endpoint bootstrap, History history, Map<String, Object> more) {
     this.name = name;
     this.history = history;
-    Map<String, Object> settings = bootstrap.settings();
+    Map<String, Object> settings = bootstrap.settingsForFaults();
     settings.put(ProducerConfig.CLIENT_ID_CONFIG, name);
     settings.put(ProducerConfig.LINGER_MS_CONFIG, 2);
     settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, PATIENCE_MILLIS);
     settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, PATIENCE_MILLIS);
     settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 4_000);
     settings.put(ProducerConfig.METADATA_MAX_AGE_CONFIG, 5_000);
-    settings.put(ProducerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 1_000);
-    settings.put(ProducerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG, 2_000);
-    settings.put(ProducerConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 100);
     settings.put(ProducerConfig.RETRY_BACKOFF_MAX_MS_CONFIG, 100);
     settings.putAll(more);
     producer = new KafkaProducer<>(settings, new StringSerializer(), new ByteArraySerializer());

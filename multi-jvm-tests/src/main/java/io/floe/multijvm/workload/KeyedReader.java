@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -26,8 +27,8 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/// Kafka's consumer with `read_committed`, which reads compacted partitions from their start, again
-/// and again, and records what it gets for [CompactionCheck].
+/// Kafka's consumer, which reads partitions of keyed records from their start, again and again, and
+/// records what it gets for [CompactionCheck].
 ///
 /// Thread-safety: one thread starts and ends it.
 public final class KeyedReader {
@@ -43,10 +44,11 @@ public final class KeyedReader {
   private final List<TopicPartition> partitions;
   private final Duration interval;
   private final List<Finding> findings = new CopyOnWriteArrayList<>();
+  private final AtomicLong records = new AtomicLong();
   private final Thread thread;
   private volatile boolean isStopped;
 
-  /// Starts to read.
+  /// Starts to read with `read_committed`.
   ///
   /// @param node whose replicas it prefers, by [CompactionWorkload#configure]; 0 for the leaders
   /// @param interval how long it reads on before it rewinds
@@ -56,7 +58,17 @@ public final class KeyedReader {
       List<TopicPartition> partitions,
       int node,
       Duration interval) {
-    this.process = "reader-" + node;
+    this(bootstrap, history, partitions, node, interval, IsolationLevel.READ_COMMITTED);
+  }
+
+  KeyedReader(
+      Endpoint bootstrap,
+      History history,
+      List<TopicPartition> partitions,
+      int node,
+      Duration interval,
+      IsolationLevel isolation) {
+    this.process = process(node);
     this.history = history;
     this.partitions = List.copyOf(partitions);
     this.interval = interval;
@@ -64,18 +76,28 @@ public final class KeyedReader {
         Thread.ofPlatform()
             .daemon()
             .name(process)
-            .start(() -> run(consumer(bootstrap, process, node, IsolationLevel.READ_COMMITTED)));
+            .start(() -> run(consumer(bootstrap, process, node, isolation, fetchWait(interval))));
+  }
+
+  /// A rewind waits for the fetch in flight. Where rewinds are rare, longer waits save requests.
+  private static Duration fetchWait(Duration interval) {
+    return interval.toSeconds() < 10 ? POLL : Duration.ofMillis(500);
+  }
+
+  /// Its name in the history.
+  static String process(int node) {
+    return "reader-" + node;
   }
 
   private static KafkaConsumer<String, byte[]> consumer(
-      Endpoint bootstrap, String process, int node, IsolationLevel isolation) {
+      Endpoint bootstrap, String process, int node, IsolationLevel isolation, Duration fetchWait) {
     Map<String, Object> settings = LogReader.settings(bootstrap, process);
     settings.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, isolation.toString());
     settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
     settings.put(
         ConsumerConfig.CLIENT_RACK_CONFIG, node == 0 ? "" : TransactionWorkload.RACK + node);
     settings.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, FETCH_BYTES);
-    settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, (int) POLL.toMillis());
+    settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, (int) fetchWait.toMillis());
     return new KafkaConsumer<>(settings, new StringDeserializer(), new ByteArrayDeserializer());
   }
 
@@ -102,7 +124,13 @@ public final class KeyedReader {
         long read = history.invoke(process, 0, CompactionCheck.READ, partition.toString(), "");
         history.ok(read, text(polled.records(partition)));
       }
+      records.addAndGet(polled.count());
     }
+  }
+
+  /// How many records it has read so far.
+  long records() {
+    return records.get();
   }
 
   /// Stops it, and returns its errors.
@@ -123,13 +151,25 @@ public final class KeyedReader {
       String process = "final-" + node;
       IsolationLevel isolation =
           node == 0 ? IsolationLevel.READ_UNCOMMITTED : IsolationLevel.READ_COMMITTED;
-      try (var consumer = consumer(cluster.endpoint(), process, node, isolation)) {
-        readAll(consumer, process, history, partitions);
-      } catch (KafkaException e) {
-        findings.add(new Finding("unreadable", process, e.toString()));
-      }
+      findings.addAll(readFinal(cluster.endpoint(), process, node, isolation, history, partitions));
     }
     return findings;
+  }
+
+  /// Records one final read.
+  static List<Finding> readFinal(
+      Endpoint bootstrap,
+      String process,
+      int node,
+      IsolationLevel isolation,
+      History history,
+      List<TopicPartition> partitions) {
+    try (var consumer = consumer(bootstrap, process, node, isolation, POLL)) {
+      readAll(consumer, process, history, partitions);
+      return List.of();
+    } catch (KafkaException e) {
+      return List.of(new Finding("unreadable", process, e.toString()));
+    }
   }
 
   private static void readAll(
@@ -154,7 +194,7 @@ public final class KeyedReader {
         throw new KafkaException("did not reach the ends " + ends + " in " + FINAL_LIMIT);
       }
       ConsumerRecords<String, byte[]> polled = consumer.poll(POLL);
-      all.forEach((partition, records) -> records.addAll(polled.records(partition)));
+      all.forEach((partition, earlier) -> earlier.addAll(polled.records(partition)));
     }
     operations.forEach(
         (partition, operation) ->

@@ -74,8 +74,13 @@ public final class LogClients implements Workload.Running {
 
   static void create(Endpoint bootstrap, LogWorkload.Topic topic)
       throws IOException, InterruptedException {
+    create(bootstrap, topic, 3);
+  }
+
+  static void create(Endpoint bootstrap, LogWorkload.Topic topic, int replicas)
+      throws IOException, InterruptedException {
     NewTopic wanted =
-        new NewTopic(topic.name(), topic.partitions(), (short) 3).configs(topic.configs());
+        new NewTopic(topic.name(), topic.partitions(), (short) replicas).configs(topic.configs());
     try (Admin admin = Admin.create(bootstrap.settings())) {
       for (int attempt = 1; ; attempt++) {
         try {

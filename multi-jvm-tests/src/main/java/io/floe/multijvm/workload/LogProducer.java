@@ -70,7 +70,7 @@ final class LogProducer {
     this.partitions = List.copyOf(partitions);
     this.pauseMillis = pauseMillis;
     random = new Random(seed);
-    Map<String, Object> settings = bootstrap.settings();
+    Map<String, Object> settings = bootstrap.settingsForFaults();
     settings.put(ProducerConfig.CLIENT_ID_CONFIG, process);
     settings.put(ProducerConfig.ACKS_CONFIG, "all");
     settings.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true);
@@ -80,10 +80,7 @@ final class LogProducer {
     settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 900_000);
     settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 4_000);
     settings.put(ProducerConfig.METADATA_MAX_AGE_CONFIG, 5_000);
-    settings.put(ProducerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 1_000);
-    settings.put(ProducerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG, 2_000);
     settings.put(ProducerConfig.RECONNECT_BACKOFF_MS_CONFIG, 20);
-    settings.put(ProducerConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 100);
     settings.put(ProducerConfig.RETRY_BACKOFF_MS_CONFIG, 20);
     settings.put(ProducerConfig.RETRY_BACKOFF_MAX_MS_CONFIG, 100);
     producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());

@@ -53,14 +53,11 @@ final class LogReader {
 
   /// Settings of a consumer that notices soon when a node is away, and back.
   static Map<String, Object> settings(Endpoint bootstrap, String process) {
-    Map<String, Object> settings = bootstrap.settings();
+    Map<String, Object> settings = bootstrap.settingsForFaults();
     settings.put(ConsumerConfig.CLIENT_ID_CONFIG, process);
     settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
     settings.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, 4_000);
     settings.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, 5_000);
-    settings.put(ConsumerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 1_000);
-    settings.put(ConsumerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG, 2_000);
-    settings.put(ConsumerConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 100);
     settings.put(ConsumerConfig.RETRY_BACKOFF_MAX_MS_CONFIG, 100);
     return settings;
   }

@@ -42,8 +42,6 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 /// Thread-safety: one thread starts and ends it.
 final class QueueClients implements Workload.Running {
 
-  private static final int WORKERS = 6;
-  private static final long PAUSE_MILLIS = 120;
   private static final Duration END_LIMIT = Duration.ofSeconds(60);
   private static final Duration POLL = Duration.ofMillis(200);
 
@@ -72,11 +70,12 @@ final class QueueClients implements Workload.Running {
     Random seeds = new Random(seed);
     Path directory = Files.createDirectories(cluster.directory().resolve("workers"));
     shared = new QueueWorker.Shared(bootstrap, history, directory);
-    for (int number = 1; number <= WORKERS; number++) {
+    for (int number = 1; number <= workload.workers(); number++) {
       workers.add(new QueueWorker(number, shared, seeds.nextLong()));
     }
     var keys =
-        new KeyedWriter.Shared(bootstrap, history, PARTITIONS, PAUSE_MILLIS, new AtomicLong());
+        new KeyedWriter.Shared(
+            bootstrap, history, PARTITIONS, workload.pauseMillis(), new AtomicLong());
     writers.add(new KeyedWriter("none", false, keys, seeds.nextLong()));
     writers.add(new KeyedWriter("gzip", false, keys, seeds.nextLong()));
     if (variant == Variant.TRANSACTIONAL) {

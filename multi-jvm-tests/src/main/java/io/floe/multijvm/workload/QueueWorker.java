@@ -53,6 +53,12 @@ final class QueueWorker {
 
   private static final Duration STALL = QueueWorkload.LOCK.plusSeconds(2);
   private static final int INCIDENT_MILLIS_MAX = 60_000;
+
+  /// So that the first worker that stalls has a working peer to lose its records to. The time
+  /// counts from the first records, because a slow start would make all first incidents due at
+  /// once.
+  private static final int FIRST_INCIDENTS_APART_MILLIS = 4_000;
+
   private static final Pattern LIBRARIES =
       Pattern.compile("/(kafka-clients|lz4-java|slf4j-api|logback)-[^/]*$");
 
@@ -104,7 +110,12 @@ final class QueueWorker {
   private volatile boolean isCalm;
   private volatile boolean isStopped;
   private boolean crashesNext;
-  private long incidentNanos;
+
+  /// How long it works before its next incident.
+  private long calmMillis;
+
+  /// When that time began; null before its first records.
+  private @Nullable Long calmSinceNanos;
 
   /// Starts to work. The number selects how it acquires and acknowledges records.
   QueueWorker(int number, Shared shared, long seed) throws IOException {
@@ -114,23 +125,20 @@ final class QueueWorker {
     commitsEachBatch = number % 2 == 0;
     crashesNext = number / 2 % 2 == 0;
     random = new Random(seed);
-    incidentNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(4L * number);
+    calmMillis = FIRST_INCIDENTS_APART_MILLIS * (number - 1L);
     settings = writeSettings(number % 3 == 0 ? "record_limit" : "batch_optimized");
     thread = Thread.ofPlatform().daemon().name(name).start(this::run);
   }
 
   private Path writeSettings(String acquireMode) throws IOException {
-    Map<String, Object> all = shared.bootstrap().settings();
+    Map<String, Object> all = shared.bootstrap().settingsForFaults();
     all.put(ConsumerConfig.CLIENT_ID_CONFIG, name);
     all.put(ConsumerConfig.GROUP_ID_CONFIG, QueueWorkload.GROUP);
     all.put(ConsumerConfig.SHARE_ACKNOWLEDGEMENT_MODE_CONFIG, "explicit");
     all.put(ConsumerConfig.SHARE_ACQUIRE_MODE_CONFIG, acquireMode);
     all.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 10);
     all.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, 4_000);
-    all.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 10_000);
     all.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, 5_000);
-    all.put(ConsumerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 1_000);
-    all.put(ConsumerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG, 2_000);
     all.put(ConsumerConfig.ENABLE_METRICS_PUSH_CONFIG, false);
     all.put(ConsumerConfig.METRIC_REPORTER_CLASSES_CONFIG, "");
     Properties properties = new Properties();
@@ -265,11 +273,15 @@ final class QueueWorker {
     }
 
     private boolean isIncidentDue() {
-      if (isCalm || System.nanoTime() - incidentNanos < 0) {
+      long nowNanos = System.nanoTime();
+      if (calmSinceNanos == null) {
+        calmSinceNanos = nowNanos;
+      }
+      if (isCalm || nowNanos - calmSinceNanos < TimeUnit.MILLISECONDS.toNanos(calmMillis)) {
         return false;
       }
-      long millis = STALL.toMillis() + random.nextInt(INCIDENT_MILLIS_MAX);
-      incidentNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+      calmSinceNanos = nowNanos;
+      calmMillis = STALL.toMillis() + random.nextInt(INCIDENT_MILLIS_MAX);
       return true;
     }
 

@@ -15,7 +15,13 @@ import org.apache.kafka.common.TopicPartition;
 
 /// A share group with key order, a backoff and a dead-letter topic. Its workers outnumber the
 /// partitions, and crash and stall by themselves, whatever the nemesis does to the nodes.
-public record QueueWorkload(Variant variant) implements Workload {
+///
+/// @param workers at least four, so that some crash and some stall from the start
+/// @param pauseMillis between two rounds of a [KeyedWriter], on average
+public record QueueWorkload(Variant variant, int workers, long pauseMillis) implements Workload {
+  public QueueWorkload(Variant variant) {
+    this(variant, 6, 120);
+  }
 
   /// The beginning of every variant's name.
   public static final String NAME = "queues";

@@ -50,6 +50,10 @@ public final class ShareConsumerMain {
 
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
 
+  /// A short `default.api.timeout.ms` would also limit the consumer's start, which on a busy
+  /// machine takes longer than this.
+  private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
+
   private static final PrintStream OUTPUT = System.out;
 
   private final ShareRequestLog requests = ShareRequestLog.install();
@@ -117,7 +121,7 @@ public final class ShareConsumerMain {
 
   private void commit() {
     try {
-      var _ = consumer.commitSync();
+      var _ = consumer.commitSync(COMMIT_TIMEOUT);
     } catch (TimeoutException e) {
       // The callback reports the outcomes, if they ever come.
     }

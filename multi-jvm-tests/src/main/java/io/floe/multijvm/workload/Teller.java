@@ -289,7 +289,7 @@ final class Teller {
   }
 
   private KafkaProducer<String, String> newProducer() {
-    Map<String, Object> settings = bootstrap.settings();
+    Map<String, Object> settings = bootstrap.settingsForFaults();
     settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, name + "-" + abandoned);
     settings.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, (int) TIMEOUT.toMillis());
     settings.put(ProducerConfig.LINGER_MS_CONFIG, 0);
@@ -298,9 +298,6 @@ final class Teller {
     // Short, so that a request is sent again while its first copy may still arrive.
     settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 2_000);
     settings.put(ProducerConfig.METADATA_MAX_AGE_CONFIG, 5_000);
-    settings.put(ProducerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 1_000);
-    settings.put(ProducerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG, 2_000);
-    settings.put(ProducerConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 100);
     settings.put(ProducerConfig.RETRY_BACKOFF_MAX_MS_CONFIG, 100);
     var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
     protocol.select(producer);

@@ -84,7 +84,7 @@ final class TransactionClients implements Workload.Running {
     Map<TopicPartition, Long> ends;
     try (Admin admin = Admin.create(bootstrap.settings())) {
       recordOpenTransactions(admin);
-      ends = endOffsets(admin, IsolationLevel.READ_COMMITTED);
+      ends = endOffsets(admin, ACCOUNTS, IsolationLevel.READ_COMMITTED);
     } catch (ExecutionException e) {
       throw new IOException("cannot find the ends of the accounts: " + e.getCause(), e);
     }
@@ -99,7 +99,7 @@ final class TransactionClients implements Workload.Running {
     return findings;
   }
 
-  private void recordOpenTransactions(Admin admin) throws ExecutionException, InterruptedException {
+  private void recordOpenTransactions(Admin admin) throws InterruptedException {
     long operation = history.invoke("final", 0, TransactionCheck.OPEN, "cluster", "");
     long end = System.nanoTime() + END_LIMIT.toNanos();
     List<String> open = openTransactions(admin);
@@ -111,7 +111,17 @@ final class TransactionClients implements Workload.Running {
   }
 
   /// Asks the coordinators and the partitions, since either may hold what the other has forgotten.
-  private static List<String> openTransactions(Admin admin)
+  ///
+  /// A node that does not answer may have one. Kafka's client does not ask it again by itself.
+  private static List<String> openTransactions(Admin admin) throws InterruptedException {
+    try {
+      return askForOpenTransactions(admin);
+    } catch (ExecutionException e) {
+      return List.of("unknown: " + e.getCause());
+    }
+  }
+
+  private static List<String> askForOpenTransactions(Admin admin)
       throws ExecutionException, InterruptedException {
     List<String> open = new ArrayList<>();
     admin
@@ -119,8 +129,8 @@ final class TransactionClients implements Workload.Running {
         .all()
         .get()
         .forEach(listing -> open.add(listing.toString()));
-    Map<TopicPartition, Long> stable = endOffsets(admin, IsolationLevel.READ_COMMITTED);
-    endOffsets(admin, IsolationLevel.READ_UNCOMMITTED)
+    Map<TopicPartition, Long> stable = endOffsets(admin, ACCOUNTS, IsolationLevel.READ_COMMITTED);
+    endOffsets(admin, ACCOUNTS, IsolationLevel.READ_UNCOMMITTED)
         .forEach(
             (account, end) -> {
               if (!end.equals(stable.get(account))) {
@@ -130,16 +140,17 @@ final class TransactionClients implements Workload.Running {
     return open;
   }
 
-  private static Map<TopicPartition, Long> endOffsets(Admin admin, IsolationLevel isolation)
+  static Map<TopicPartition, Long> endOffsets(
+      Admin admin, List<TopicPartition> partitions, IsolationLevel isolation)
       throws ExecutionException, InterruptedException {
     Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
-    ACCOUNTS.forEach(account -> latest.put(account, OffsetSpec.latest()));
+    partitions.forEach(partition -> latest.put(partition, OffsetSpec.latest()));
     Map<TopicPartition, Long> ends = new HashMap<>();
     admin
         .listOffsets(latest, new ListOffsetsOptions(isolation))
         .all()
         .get()
-        .forEach((account, result) -> ends.put(account, result.offset()));
+        .forEach((partition, result) -> ends.put(partition, result.offset()));
     return ends;
   }
 

@@ -29,7 +29,7 @@ public interface Workload {
 
   /// What is wrong with what the nodes have on their disks, after all of them were stopped.
   ///
-  /// @param dataDirs of all nodes
+  /// @param dataDirs all disks of all nodes
   default List<Finding> examine(List<Path> dataDirs) throws IOException {
     return List.of();
   }

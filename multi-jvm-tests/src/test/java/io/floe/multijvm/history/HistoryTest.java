@@ -40,6 +40,19 @@ final class HistoryTest {
   }
 
   @Test
+  void aPartHasItsOwnEventsAndThoseOfTheNemesis() {
+    History history = History.inMemory();
+    History log = history.part("log");
+    log.ok(log.invoke("p/1", 0, "send", "t", "1"), "1");
+    history.part("logs").invoke("p/1", 0, "send", "t", "2");
+    history.nemesis("inject", 3, "kill [3]");
+
+    assertThat(History.ofPart(history.events(), "log"))
+        .extracting(event -> event.process() + " " + event.value())
+        .containsExactly("p/1 1", "p/1 1", "nemesis ");
+  }
+
+  @Test
   void anOperationEndsOnce() {
     History history = History.inMemory();
     long operation = history.invoke("c", 1, "create", "t", "1");

@@ -12,7 +12,16 @@ import org.junit.jupiter.api.Test;
 final class MatrixReportTest {
   private static MatrixRun.Result run(long seed, Map<FaultKind, Integer> faults) {
     return new MatrixRun.Result(
-        seed, List.of(), faults, Map.of(), Duration.ZERO, 0, 0, "", Path.of("history.ndjson"));
+        seed,
+        List.of(),
+        faults,
+        List.of(),
+        Map.of(),
+        Duration.ZERO,
+        0,
+        0,
+        "",
+        Path.of("history.ndjson"));
   }
 
   @Test
@@ -25,10 +34,10 @@ final class MatrixReportTest {
     assertThat(report.coverage())
         .isEqualTo(
             """
-            | workload | kill | pause | partition | loss | data | control | disk | rot | wipe | restart | members |
-            |---|---|---|---|---|---|---|---|---|---|---|---|
-            | many | 4 | 0 | 0 | 1 | 0 | 0 | 0 | 0 | 0 | 0 | 0 |
-            | large | 0 | 0 | 0 | 0 | 0 | 0 | 0 | 0 | 0 | 0 | 1 |
+            | workload | kill | pause | partition | loss | data | control | disk | rot | wipe | restart | members | store | source |
+            |---|---|---|---|---|---|---|---|---|---|---|---|---|---|
+            | many | 4 | 0 | 0 | 1 | 0 | 0 | 0 | 0 | 0 | 0 | 0 | 0 | 0 |
+            | large | 0 | 0 | 0 | 0 | 0 | 0 | 0 | 0 | 0 | 0 | 1 | 0 | 0 |
             """);
     assertThat(report.text()).contains(report.coverage(), "2 × kill, 2 × kill_all");
   }

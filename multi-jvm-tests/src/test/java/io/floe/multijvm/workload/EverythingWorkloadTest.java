@@ -1,0 +1,45 @@
+package io.floe.multijvm.workload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.multijvm.check.CompactionCheck;
+import io.floe.multijvm.check.Finding;
+import io.floe.multijvm.cluster.ClusterOptions;
+import io.floe.multijvm.cluster.Service;
+import io.floe.multijvm.history.History;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class EverythingWorkloadTest {
+  private final Workload workload = new EverythingWorkload();
+
+  @Test
+  void needsASecuredClusterWithTwoDisksAndBothServices() {
+    ClusterOptions options = workload.configure(ClusterOptions.of(3));
+
+    assertThat(options.isSecured()).isTrue();
+    assertThat(options.disks()).isEqualTo(2);
+    assertThat(options.services()).containsExactlyInAnyOrder(Service.values());
+  }
+
+  @Test
+  void aPartWithoutOperationsIsAFinding() {
+    assertThat(workload.check(List.of()))
+        .filteredOn(finding -> finding.rule().equals("not exercised"))
+        .extracting(Finding::key)
+        .containsExactly("schemas", "mirror", "queues", "s3-transactions", "s3-compaction");
+  }
+
+  /// The checkers of compaction and of the mirror read the same functions.
+  @Test
+  void eachCheckerJudgesOnlyItsOwnPart() {
+    History history = History.inMemory();
+    History mirror = history.part("mirror");
+    mirror.ok(mirror.invoke("writer", 0, CompactionCheck.WRITE, "orders-0", "id:k:0:0"), "0");
+
+    assertThat(workload.check(history.events()))
+        .filteredOn(finding -> finding.key().endsWith("orders-0"))
+        .extracting(finding -> finding.rule() + " " + finding.key())
+        .containsExactly("unread mirror: orders-0");
+  }
+}
