@@ -130,6 +130,7 @@ command_dev() {
       build_if_stale
       build_module_if_stale multi-jvm-tests
       ensure_test_tools
+      ensure_seaweedfs
       export FLOE_NO_BUILD=1
       command_matrix "$@"
       ;;

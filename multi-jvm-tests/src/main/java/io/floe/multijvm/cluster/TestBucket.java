@@ -14,7 +14,7 @@ import java.util.Map;
 public final class TestBucket implements AutoCloseable {
   /// What to tell the user unless [#isInstalled].
   public static final String MISSING =
-      "SeaweedFS is not installed: put 'weed' on the PATH, or have './floe test --full' install it";
+      "SeaweedFS is not installed: put 'weed' on the PATH, or micromamba to have it installed";
 
   private final SeaweedServer server;
   private final FaultProxy proxy;
