@@ -381,7 +381,7 @@ public final class FloeNode implements AutoCloseable {
   }
 
   private static Config systemConfig(NodeSettings settings, IdentityFile identity) {
-    Config whole = NodeConfig.of(settings.config());
+    Config whole = NodeConfig.withPeerTimeoutForPekko(NodeConfig.of(settings.config()));
     // How the others find the metadata actor of a node by its id.
     List<String> roles = new ArrayList<>(List.of("broker", NodeGuardian.ROLE + identity.nodeId()));
     if (whole.hasPath(NativeRole.CONFIG_PATH)) {

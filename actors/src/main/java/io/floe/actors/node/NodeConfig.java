@@ -2,6 +2,7 @@ package io.floe.actors.node;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
 
 /// The whole configuration of a node, from what the user set.
 ///
@@ -13,6 +14,10 @@ import com.typesafe.config.ConfigFactory;
 /// Floe's journal among them. Whoever starts a node passes on what the user set, or the result of
 /// this; never the defaults of `reference.conf`, which would hide that file.
 public final class NodeConfig {
+  private static final String PEER_TIMEOUT = "floe.replication.peer-timeout";
+  private static final String HEARTBEAT_PAUSE =
+      "pekko.cluster.failure-detector.acceptable-heartbeat-pause";
+
   private NodeConfig() {}
 
   /// Resolved, with everything that a node and its listeners read. What is whole already stays as
@@ -24,5 +29,15 @@ public final class NodeConfig {
         .withFallback(ConfigFactory.parseResources("floe-node.conf"))
         .withFallback(ConfigFactory.defaultReference())
         .resolve();
+  }
+
+  /// Makes Pekko's failure detector wait at least for the peer timeout, unless the user has changed
+  /// the detector's own limit. A node counts as down when either of the two expires.
+  static Config withPeerTimeoutForPekko(Config whole) {
+    Duration pause = whole.getDuration(HEARTBEAT_PAUSE);
+    boolean isDefault = pause.equals(ConfigFactory.defaultReference().getDuration(HEARTBEAT_PAUSE));
+    return isDefault && whole.getDuration(PEER_TIMEOUT).compareTo(pause) > 0
+        ? whole.withValue(HEARTBEAT_PAUSE, whole.getValue(PEER_TIMEOUT))
+        : whole;
   }
 }
