@@ -32,7 +32,7 @@
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>compile</scope></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-embedded</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-spec</artifactId><scope>test</scope></dependency>
-    <!-- The tools run in processes of their own, with this module's class path. ConfigCommand is in the core jar. -->
+    <!-- The tools run in processes of their own, with this module's class path. The core jar is a Kafka broker to compare with. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_${scala.suffix}</artifactId><scope>test</scope></dependency>
     <!-- Kafka Connect. -->

@@ -393,7 +393,7 @@ final class AdminToolsMultiJvmTest {
     assertThat(
             tool(
                     bootstrap,
-                    "kafka.admin.ConfigCommand",
+                    "org.apache.kafka.tools.ConfigCommand",
                     "--describe",
                     "--entity-type",
                     "brokers",
@@ -403,8 +403,15 @@ final class AdminToolsMultiJvmTest {
                 .ok()
                 .out())
         .contains("broker.rack=rack-1", "log.retention.ms=", "delete.topic.enable=true");
-    tool(bootstrap, "kafka.admin.ConfigCommand", "--describe", "--entity-type", "users").ok();
-    tool(bootstrap, "kafka.admin.ConfigCommand", "--describe", "--entity-type", "clients").ok();
+    tool(bootstrap, "org.apache.kafka.tools.ConfigCommand", "--describe", "--entity-type", "users")
+        .ok();
+    tool(
+            bootstrap,
+            "org.apache.kafka.tools.ConfigCommand",
+            "--describe",
+            "--entity-type",
+            "clients")
+        .ok();
     assertThat(
             Commands.kafkaTool(
                     "", TOOLS + "ClusterTool", "list-endpoints", "--bootstrap-server", bootstrap)

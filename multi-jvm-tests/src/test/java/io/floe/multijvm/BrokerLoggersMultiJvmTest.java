@@ -30,6 +30,8 @@ final class BrokerLoggersMultiJvmTest {
 
   private static String configs(Cluster cluster, String arguments) throws InterruptedException {
     String all = arguments + " --broker-logger 1 --bootstrap-server " + cluster.bootstrap(1);
-    return Commands.kafkaTool("", "kafka.admin.ConfigCommand", all.split(" ")).ok().out();
+    return Commands.kafkaTool("", "org.apache.kafka.tools.ConfigCommand", all.split(" "))
+        .ok()
+        .out();
   }
 }

@@ -51,7 +51,7 @@ final class KafkaToolsMultiJvmTest {
   @Test
   void configCommandSetsAndShowsATopicsConfig() throws Exception {
     tool("", TOOLS + "TopicCommand", "--create", "--topic", "t").ok();
-    String configs = "kafka.admin.ConfigCommand";
+    String configs = "org.apache.kafka.tools.ConfigCommand";
     tool(
             "",
             configs,

@@ -164,7 +164,7 @@ final class RetentionMultiJvmTest {
       // And by time, of a topic that nobody writes to any more.
       Commands.kafkaTool(
               "",
-              "kafka.admin.ConfigCommand",
+              "org.apache.kafka.tools.ConfigCommand",
               "--bootstrap-server",
               bootstrap,
               "--alter",

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// with `kafka-configs` and `kafka-acls`.
 @Tag("full")
 final class SecurityToolsMultiJvmTest {
-  private static final String CONFIGS = "kafka.admin.ConfigCommand";
+  private static final String CONFIGS = "org.apache.kafka.tools.ConfigCommand";
   private static final String ACLS = "org.apache.kafka.tools.AclCommand";
   private static final String PASSWORD = "marker-of-alice";
 
