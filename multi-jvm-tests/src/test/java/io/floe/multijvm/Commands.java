@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
 /// Other programs, run to their end.
 final class Commands {
   private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  /// A script may start a dozen JVMs, one after another.
+  private static final Duration SCRIPT_LIMIT = Duration.ofMinutes(4);
+
   private static final Path ARCHIVE = Path.of("target", "kafka-tools.jsa").toAbsolutePath();
 
   private Commands() {}
@@ -50,7 +54,7 @@ final class Commands {
 
   /// A line for bash, in which `$FLOE` is the script.
   static Result shell(String line) throws InterruptedException {
-    return run("", List.of("bash", "-c", line));
+    return run("", List.of("bash", "-c", line), SCRIPT_LIMIT);
   }
 
   /// Installs kcat where that is allowed. Returns why it is not there, or null when it is.
