@@ -2,6 +2,7 @@ package io.floe.multijvm;
 
 import java.util.Properties;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
@@ -11,7 +12,8 @@ import org.apache.kafka.streams.kstream.Produced;
 
 /// A Kafka Streams application with `exactly_once_v2` that counts words through a repartition
 /// topic. It writes every count, so the counts of a word are 1, 2, 3 and so on. A fatal error ends
-/// the process. The arguments are the bootstrap servers and the state directory.
+/// the process. The arguments are the bootstrap servers, the state directory and, optionally, the
+/// transaction timeout in milliseconds.
 final class CountingApplication {
 
   static final String WORDS = "words";
@@ -36,6 +38,9 @@ final class CountingApplication {
     config.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, 0);
     config.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 6_000);
     config.put(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, 500);
+    if (arguments.length > 2) {
+      config.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, arguments[2]);
+    }
     KafkaStreams streams = new KafkaStreams(builder.build(), config);
     streams.setStateListener(
         (state, _) -> {

@@ -41,6 +41,13 @@ final class MigrationMultiJvmTest {
   private static final int PROGRESS = 100;
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
+  /// The default of Kafka Streams.
+  private static final Duration TRANSACTION_TIMEOUT = Duration.ofSeconds(10);
+
+  /// Kafka needs 9 s or more to replace a killed broker. With the default, it would abort the
+  /// transaction that waits for that broker, and the application would end.
+  private static final Duration TRANSACTION_TIMEOUT_ON_KAFKA = Duration.ofSeconds(30);
+
   @RegisterExtension final ClusterFixture fixture = new ClusterFixture();
   @RegisterExtension final Nodes primary = new Nodes(".primary");
 
@@ -73,11 +80,16 @@ final class MigrationMultiJvmTest {
         SourceKafka.start(
             fixture.directory().resolve("kafka"),
             3,
-            "min.insync.replicas=2\ntransaction.state.log.min.isr=2")) {
+            """
+            min.insync.replicas=2
+            transaction.state.log.min.isr=2
+            transaction.abort.timed.out.transaction.cleanup.interval.ms=1000
+            """)) {
       kafka.create(WORDS, 3);
       kafka.create(COUNTS, 2);
       try (var words = SourceKafka.producer(kafka.bootstrap())) {
-        try (Counts counts = new Counts(kafka.bootstrap(), "on-kafka")) {
+        try (Counts counts =
+            new Counts(kafka.bootstrap(), "on-kafka", TRANSACTION_TIMEOUT_ON_KAFKA)) {
           counts.awaitProgress(words);
           floe(floe, "mirror create old --topics .* --source " + kafka.bootstrap()).ok();
           for (int id = 1; id <= 3; id++) {
@@ -106,7 +118,7 @@ final class MigrationMultiJvmTest {
 
     // Without its state directory, it restores the counts from the mirrored changelog.
     try (var words = SourceKafka.producer(floe);
-        Counts counts = new Counts(floe, "on-floe")) {
+        Counts counts = new Counts(floe, "on-floe", TRANSACTION_TIMEOUT)) {
       counts.awaitProgress(words);
       counts.awaitAll();
     }
@@ -205,14 +217,15 @@ final class MigrationMultiJvmTest {
     private final KafkaConsumer<String, Long> output;
     private final Map<String, Long> counted = new HashMap<>();
 
-    Counts(String bootstrap, String name) throws IOException {
+    Counts(String bootstrap, String name, Duration transactionTimeout) throws IOException {
       application =
           KafkaProgram.application(
               fixture.directory(),
               name,
               CountingApplication.class.getName(),
               bootstrap,
-              fixture.directory().resolve(name).toString());
+              fixture.directory().resolve(name).toString(),
+              Long.toString(transactionTimeout.toMillis()));
       output =
           new KafkaConsumer<>(
               client(bootstrap, "isolation.level=read_committed", "auto.offset.reset=earliest"),
