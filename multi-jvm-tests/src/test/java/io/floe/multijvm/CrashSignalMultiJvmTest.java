@@ -33,6 +33,8 @@ final class CrashSignalMultiJvmTest {
         fixture.onLoopback(
             ClusterOptions.of(3)
                 .secured()
+                // On a busy machine, an election timeout of 1 s can end before the signal arrives.
+                .with("floe.metadata.tick", "500ms")
                 .with("floe.replication.peer-timeout", "1m")
                 .with("pekko.cluster.failure-detector.acceptable-heartbeat-pause", "1h"));
     cluster.form(3);
