@@ -24,6 +24,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Real partitions: packets between the nodes are lost, clients reach all of them.
 @Tag("full")
@@ -115,10 +117,14 @@ final class PartitionMultiJvmTest {
     assertThat(cluster.deaths()).isNull();
   }
 
-  /// TCP's backoff would keep the old connections silent for about as long again.
-  @Test
-  void nodesReconnectWhenAllLinksReturn() throws Exception {
-    TestCluster cluster = fixture.withPartitions(ClusterOptions.of(3));
+  /// TCP's backoff would keep the old connections silent for about as long again. With the long
+  /// peer timeout, the links return before the failure detector has noticed their loss.
+  @ParameterizedTest
+  @ValueSource(strings = {"2s", "1m"})
+  void nodesReconnectWhenAllLinksReturn(String peerTimeout) throws Exception {
+    TestCluster cluster =
+        fixture.withPartitions(
+            ClusterOptions.of(3).with("floe.replication.peer-timeout", peerTimeout));
     cluster.form(3);
     await(() -> allAreUpForAll(cluster));
     Fault outage = new Faults(cluster).cutAll();

@@ -5,10 +5,12 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.slf4j.Logger;
@@ -18,11 +20,11 @@ import org.slf4j.LoggerFactory;
 ///
 /// TCP doubles its pause after each loss, so after 7 s without a link a connection is silent for 6
 /// s more. That is long enough for the split-brain resolver to remove the nodes. This class
-/// therefore tries to connect to each unreachable member, and closes the old connections when an
-/// attempt succeeds after one that got no answer. A node that is only slow or paused still accepts
+/// therefore tries to connect to each silent member, and closes the old connections when an attempt
+/// succeeds after one that got no answer. A node that is only slow or paused still accepts
 /// connections, and keeps them.
 ///
-/// Thread-safety: a virtual thread for each unreachable member. Source: ADR 22.
+/// Thread-safety: a virtual thread for each silent member. Source: ADR 22.
 final class RestoredLinks {
   private static final Logger LOG = LoggerFactory.getLogger(RestoredLinks.class);
   private static final Duration INTERVAL = Duration.ofMillis(250);
@@ -30,6 +32,10 @@ final class RestoredLinks {
 
   /// Before the next attempt on a node that answered, whose link is not the problem.
   private static final Duration ANSWERED_PAUSE = Duration.ofSeconds(5);
+
+  /// Three missed heartbeats. The failure detector's verdict can come much later, after a link has
+  /// returned: it waits for the peer timeout, and longer still if heartbeats have been irregular.
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
 
   private final ActorSystem<?> system;
   private final PekkoConnections connections;
@@ -48,13 +54,20 @@ final class RestoredLinks {
         .scheduleWithFixedDelay(INTERVAL, INTERVAL, links::check, system.executionContext());
   }
 
-  private Set<Member> unreachable() {
-    return Cluster.get(system).state().getUnreachable();
+  private Set<Address> silentMembers() {
+    CurrentClusterState state = Cluster.get(system).state();
+    Set<Address> silent = new HashSet<>();
+    for (Member member : state.getMembers()) {
+      if (state.unreachable().contains(member)
+          || HeartbeatDetector.silence(system, member.address()).compareTo(SILENCE_MAX) > 0) {
+        silent.add(member.address());
+      }
+    }
+    return silent;
   }
 
   private void check() {
-    for (Member member : unreachable()) {
-      Address peer = member.address();
+    for (Address peer : silentMembers()) {
       if (probed.add(peer)) {
         Thread.ofVirtual().name("floe-link-probe").start(() -> probe(peer));
       }
@@ -65,7 +78,7 @@ final class RestoredLinks {
     try {
       boolean wasDown = false;
       while (!system.getWhenTerminated().toCompletableFuture().isDone()
-          && unreachable().stream().anyMatch(member -> member.address().equals(peer))) {
+          && silentMembers().contains(peer)) {
         if (!isAccepting(peer)) {
           wasDown = true;
           continue;
