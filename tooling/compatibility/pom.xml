@@ -15,6 +15,8 @@
     <floe.test.jit>1</floe.test.jit>
     <floe.test.concurrent>true</floe.test.concurrent>
     <floe.test.threads>2</floe.test.threads>
+    <!-- These tests start nodes and commands as processes. -->
+    <floe.test.timeout>${floe.test.process-timeout}</floe.test.timeout>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
