@@ -36,6 +36,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -264,26 +265,26 @@ final class StoredClusterTest {
   private void checkProducerState(KafkaClients kafka) throws Exception {
     List<List<String>> batches = select(expected, "sequence");
     String topic = batches.getFirst().get(1);
-    String leader = kafka.leader(topic);
     Map<Long, Integer> nextSequences = new HashMap<>();
     for (List<String> batch : batches) {
       long producerId = Long.parseLong(batch.get(2));
       int sequence = Integer.parseInt(batch.get(3));
-      assertThat(SequencedProducer.send(leader, topic, producerId, sequence))
+      assertThat(sendToLeader(kafka, topic, producerId, sequence))
           .as("a duplicate of %s", batch)
           .isEqualTo(new SequencedProducer.Reply(0, Long.parseLong(batch.get(4))));
       nextSequences.put(producerId, sequence + 1);
     }
-    assertThat(SequencedProducer.newProducerId(leader)).isNotIn(nextSequences.keySet());
+    assertThat(SequencedProducer.newProducerId(kafka.leader(topic)))
+        .isNotIn(nextSequences.keySet());
 
     TopicPartition partition = new TopicPartition(topic, 0);
     for (Map.Entry<Long, Integer> next : nextSequences.entrySet()) {
       long producerId = next.getKey();
       int sequence = next.getValue();
-      assertThat(SequencedProducer.send(leader, topic, producerId, sequence + 1).errorCode())
+      assertThat(sendToLeader(kafka, topic, producerId, sequence + 1).errorCode())
           .isEqualTo(SequencedProducer.OUT_OF_ORDER_SEQUENCE_NUMBER);
       long offset = endOffset(partition);
-      assertThat(SequencedProducer.send(leader, topic, producerId, sequence))
+      assertThat(sendToLeader(kafka, topic, producerId, sequence))
           .isEqualTo(new SequencedProducer.Reply(0, offset));
       byte[] value = SequencedProducer.value(sequence);
       expected.add(line("sequence", topic, producerId, sequence, offset));
@@ -291,6 +292,15 @@ final class StoredClusterTest {
           ClusterContents.recordLine(
               partition, offset, SequencedProducer.TIMESTAMP, null, value, List.of()));
     }
+  }
+
+  /// Follows the leader as a Kafka client does: a cluster may balance its leaders at any time.
+  private static SequencedProducer.Reply sendToLeader(
+      KafkaClients kafka, String topic, long producerId, int sequence) throws Exception {
+    return Await.until(
+        "a response from the leader of " + topic,
+        () -> SequencedProducer.send(kafka.leader(topic), topic, producerId, sequence),
+        reply -> reply.errorCode() != Errors.NOT_LEADER_OR_FOLLOWER.code());
   }
 
   /// Only a delivery shows a record's state, so this check can run only once.
