@@ -21,14 +21,11 @@ import org.junit.jupiter.api.Test;
 final class InProcessClusterTest {
   private static final String TOPIC = "orders";
 
-  /// A pause of the machine must not move leaders.
-  private static final String SETTINGS = "floe.replication.peer-timeout = 20 s";
-
   @Test
   void twoClustersWithTheSameNodeIdsAndTopicShareNothing() throws Exception {
-    try (InProcessCluster second = InProcessCluster.start(1, SETTINGS)) {
+    try (InProcessCluster second = InProcessCluster.start(1, "")) {
       Path firstData;
-      try (InProcessCluster first = InProcessCluster.start(2, SETTINGS)) {
+      try (InProcessCluster first = InProcessCluster.start(2, "")) {
         firstData = first.dataDir(1);
         assertThat(first.node(1).log().metadata().clusterId())
             .isEqualTo(first.node(2).log().metadata().clusterId())

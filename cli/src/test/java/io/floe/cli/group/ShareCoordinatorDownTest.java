@@ -80,7 +80,6 @@ final class ShareCoordinatorDownTest {
             RoutedCluster.of(
                 3,
                 """
-                floe.replication.peer-timeout = 20 s
                 floe.groups { partitions = 1, replication-factor = 1 }
                 floe.groups.kafka { "share.coordinator.state.topic.num.partitions" = 2 }
                 """);

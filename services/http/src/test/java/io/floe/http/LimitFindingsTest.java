@@ -64,7 +64,6 @@ final class LimitFindingsTest {
         TestCluster.start(
             2,
             """
-            floe.replication.peer-timeout = 20 s
             floe.gateway {
               connections-per-address-max = %d
               batch-bytes-max = 64KiB

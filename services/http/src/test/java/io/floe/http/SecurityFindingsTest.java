@@ -40,7 +40,7 @@ class SecurityFindingsTest {
                     .writeNode(files, List.of("localhost"), expiry)
                     .withFallback(ConfigFactory.defaultReference()))
             .tls();
-    try (TestCluster cluster = TestCluster.start(2, "floe.replication.peer-timeout = 20 s");
+    try (TestCluster cluster = TestCluster.start(2, "");
         ReloadingTls certificate = ReloadingTls.start("kafka", tls, Duration.ofHours(1))) {
       assertThat(health(cluster).toString()).doesNotContain("UNPROTECTED", "CERTIFICATE");
 
@@ -83,8 +83,7 @@ class SecurityFindingsTest {
 
   @Test
   void oneRegistrationAddsAFindingToTheRouteAndTheMetricsOfAnotherNode() {
-    String settings =
-        "floe.replication.peer-timeout = 20 s, floe.metrics.refresh-interval = 100 ms";
+    String settings = "floe.metrics.refresh-interval = 100 ms";
     Finding finding = new Finding(Severity.WARN, "NEW_KIND", List.of(), 0, List.of(), "new", "fix");
     try (TestCluster cluster = TestCluster.start(2, settings)) {
       cluster.server(2).api().findings().register(() -> List.of(finding));

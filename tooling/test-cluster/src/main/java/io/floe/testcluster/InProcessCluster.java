@@ -47,6 +47,11 @@ public class InProcessCluster implements AutoCloseable {
   private static final HostPort ANY_PORT = new HostPort("127.0.0.1", 0);
   private static final int VOTERS_MAX = 3;
 
+  /// The nodes share a JVM, so one long garbage collection silences them all. It must not move
+  /// leaders under a test. A stopped node is noticed at once, because its port refuses connections.
+  private static final Config PATIENT =
+      ConfigFactory.parseString("floe.replication.peer-timeout = 20 s");
+
   private final Path directory;
   private final Settings overrides;
   private final List<HostPort> addresses;
@@ -99,7 +104,7 @@ public class InProcessCluster implements AutoCloseable {
   /// @param addresses the cluster addresses of the nodes, in the order of their ids
   public static ServerSettings serverSettings(
       Path dataDir, int id, List<HostPort> addresses, Config overrides) {
-    Config config = NodeConfig.of(overrides);
+    Config config = NodeConfig.of(overrides.withFallback(PATIENT));
     return new ServerSettings(
             dataDir, id, addresses.get(id - 1), addresses, false, ANY_PORT, true, config)
         .withKafka(ANY_PORT);

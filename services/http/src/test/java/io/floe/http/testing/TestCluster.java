@@ -24,8 +24,6 @@ public final class TestCluster extends InProcessCluster {
         start(
             3,
             """
-            # A pause of the machine must not move leaders under a test.
-            floe.replication.peer-timeout = 20 s
             floe.metrics.refresh-interval = 250 ms
             floe.groups.kafka.group.initial.rebalance.delay.ms = 0
             """);

@@ -59,7 +59,6 @@ final class TransactionalReadsTest {
         TestCluster.start(
             3,
             """
-            floe.replication.peer-timeout = 20 s
             floe.metrics.refresh-interval = 250 ms
             floe.groups.partitions = 2
             floe.transactions.partitions = 2

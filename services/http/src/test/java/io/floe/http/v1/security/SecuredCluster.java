@@ -66,8 +66,6 @@ final class SecuredCluster {
         Files.writeString(files.resolve("jwks"), new JWKSet(issuerKey.toPublicJWK()).toString());
     return ConfigFactory.parseString(
             """
-            # A pause of the machine must not move leaders under a test.
-            floe.replication.peer-timeout = 20 s
             floe.security.reload-interval = 100 ms
             floe.security.authentication { failure-delay = 1 ms, timeout = %s }
             floe.security.oauth { jwks-url = "%s", issuer = test, audience = floe }
