@@ -46,10 +46,15 @@ final class Commands {
 
   /// The `floe` command as users run it, through the script.
   static Result floe(String input, String... arguments) throws InterruptedException {
+    return floe(LIMIT, input, arguments);
+  }
+
+  static Result floe(Duration limit, String input, String... arguments)
+      throws InterruptedException {
     List<String> command = new ArrayList<>();
     command.add(Launcher.find().toString());
     command.addAll(List.of(arguments));
-    return run(input, command);
+    return run(input, command, limit);
   }
 
   /// A line for bash, in which `$FLOE` is the script.

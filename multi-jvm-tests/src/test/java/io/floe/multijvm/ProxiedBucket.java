@@ -9,6 +9,7 @@ import io.floe.testsupport.objects.SeaweedServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,10 @@ import java.util.Optional;
 /// A bucket on SeaweedFS, which nodes reach through a proxy that can inject faults.
 record ProxiedBucket(SeaweedServer server, FaultProxy proxy, Path credentials)
     implements AutoCloseable {
+  /// For a command that lists or reads all objects. It takes them one at a time, and each request
+  /// passes the proxy.
+  static final Duration SCAN_LIMIT = Duration.ofMinutes(4);
+
   /// Skips the test if SeaweedFS is not installed.
   static ProxiedBucket start(Path directory) throws Exception {
     Optional<Path> program = SeaweedServer.findProgram();
@@ -68,7 +73,7 @@ record ProxiedBucket(SeaweedServer server, FaultProxy proxy, Path credentials)
                 all.addAll(List.of("--set", key + "=" + value));
               }
             });
-    return Commands.floe("", all.toArray(String[]::new));
+    return Commands.floe(SCAN_LIMIT, "", all.toArray(String[]::new));
   }
 
   @Override

@@ -65,6 +65,7 @@ final class TieredRestoreMultiJvmTest {
   /// The last transaction whose commit was acknowledged.
   private final AtomicInteger committed = new AtomicInteger();
 
+  private volatile Duration pauseBetweenTransactions = Duration.ofMillis(50);
   private volatile boolean isStopped;
 
   @Test
@@ -90,6 +91,8 @@ final class TieredRestoreMultiJvmTest {
       MetadataState before;
       try {
         injectFaults(cluster, bucket.proxy());
+        // Each later step reads all objects, so their number must not grow as fast as it reads.
+        pauseBetweenTransactions = Duration.ofMillis(500);
         beforePoint = committed.get();
         all = read(cluster, "read_uncommitted");
         visible = read(cluster, "read_committed");
@@ -100,9 +103,9 @@ final class TieredRestoreMultiJvmTest {
                 metadata(cluster).tiering().points().stream()
                     .anyMatch(point -> point.number() > begun && point.behind() == 0));
         before = metadata(cluster);
-        assertThat(
-                Commands.floe("", "tiering", "verify", "--deep", "-b", cluster.kafka(1)).ok().out())
-            .contains("0 damaged");
+        String[] verify = {"tiering", "verify", "--deep", "-b", cluster.kafka(1)};
+        assertThat(Commands.floe(ProxiedBucket.SCAN_LIMIT, "", verify).ok().out())
+            .contains(", 0 damaged");
         assertThat(Commands.floe("", "tiering", "status", "-b", cluster.kafka(2)).ok().out())
             .contains("s3://floe/prod", "restore point");
         for (int node = 1; node <= 3; node++) {
@@ -280,7 +283,7 @@ final class TieredRestoreMultiJvmTest {
           } else {
             producer.abortTransaction();
           }
-          LockSupport.parkNanos(50_000_000);
+          LockSupport.parkNanos(pauseBetweenTransactions.toNanos());
         }
       } catch (KafkaException | IllegalStateException e) {
         System.out.println("the teller starts again: " + e);
