@@ -87,7 +87,7 @@ final class ServerConnection {
   private final Thread writing;
 
   /// Those that the awaits were last checked against; used by [#followMetadata] only.
-  private @Nullable Object checkedAcls;
+  private Object checkedAcls;
 
   private volatile boolean isDraining;
   private boolean isEnding;
@@ -116,6 +116,7 @@ final class ServerConnection {
     this.session = session;
     this.caller = session.caller();
     this.access = new RequestAccess(session, node.security().access(), log);
+    this.checkedAcls = log.metadata().security().acls();
     this.quotas = node.security().quotas();
     this.settings = settings;
     this.socket = attempt.socket();

@@ -63,6 +63,10 @@ final class NativeShareTest {
     node.allow(USER, READ, Resource.group(GROUP));
     shares = node.log.groups.shares;
     id = node.log.memory(TOPIC, 0).id();
+    connect();
+  }
+
+  private void connect() throws IOException {
     client = new RawClient(node.server.address());
     client.hello();
     session = ((Reply.ShareOpened) client.ask(new Request.ShareOpen(GROUP, "member"))).session();
@@ -163,6 +167,26 @@ final class NativeShareTest {
 
     assertAcknowledges();
     assertThat(shares.acquisitions).hasSize(1);
+  }
+
+  /// The listener also visits its connections on a timer. Each round begins just after a visit, so
+  /// that the change causes the connection's first one.
+  @Test
+  void aWaitOnANewConnectionOutlastsAChangeThatLeavesTheAclsAlone() throws Exception {
+    for (int partitions = 4; partitions < 9; partitions++) {
+      client.close();
+      eventually(shares.waits::isEmpty);
+      connect();
+      assertThat(client.ask(new Request.Topics(false))).isInstanceOf(Reply.Topics.class);
+      client.send(new Request.Topics(true));
+      client.send(await(0));
+      assertThat(client.ask(new Request.Ping())).isInstanceOf(Reply.Pong.class);
+
+      node.log.addPartitions(TOPIC, partitions);
+
+      assertThat(client.receive()).isInstanceOf(Reply.Topics.class);
+      assertThat(shares.waits).hasSize(1);
+    }
   }
 
   @Test
