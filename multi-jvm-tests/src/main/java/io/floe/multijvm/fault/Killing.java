@@ -1,6 +1,7 @@
 package io.floe.multijvm.fault;
 
 import io.floe.cli.process.NodeProcess;
+import io.floe.multijvm.cluster.Endpoint;
 import io.floe.multijvm.cluster.TestCluster;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,8 +25,7 @@ final class Killing {
     List<Doomed> doomed = new ArrayList<>();
     try {
       for (int victim : new TreeSet<>(victims)) {
-        doomed.add(
-            new Doomed(victim, cluster.node(victim), new Tripwire(cluster.endpoint(victim))));
+        doomed.add(new Doomed(victim, cluster.node(victim), tripwire(cluster, victim)));
       }
       // All signals before any wait: they shall die together.
       for (Doomed one : doomed) {
@@ -46,5 +46,13 @@ final class Killing {
       }
     }
     return Proof.all(proofs);
+  }
+
+  /// A paused node cannot answer a login, and cannot close a connection for the lack of one.
+  private static Tripwire tripwire(TestCluster cluster, int node)
+      throws IOException, InterruptedException {
+    Endpoint endpoint = cluster.endpoint(node);
+    return new Tripwire(
+        cluster.isPaused(node) ? new Endpoint(endpoint.addresses(), null) : endpoint);
   }
 }
