@@ -63,10 +63,13 @@ public enum FeatureLevel {
   MIRRORS(
       10,
       "The metadata log and its snapshots use format version 13.",
-      "Mirrors can copy the topics of another cluster.");
+      "Mirrors can copy the topics of another cluster."),
+
+  /// Every format and rule that release 0.4.0 adds.
+  RELEASE_0_4(11, "The metadata log and its snapshots use format version 14.");
 
   /// The highest level that this release supports.
-  public static final FeatureLevel HIGHEST = MIRRORS;
+  public static final FeatureLevel HIGHEST = RELEASE_0_4;
 
   private final int number;
 

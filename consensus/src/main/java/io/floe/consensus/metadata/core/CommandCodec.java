@@ -243,6 +243,7 @@ public final class CommandCodec {
   /// The lowest feature level at which every node can read the command.
   public static FeatureLevel levelOf(MetadataCommand command) {
     return switch (versionOf(command)) {
+      case MetadataCodec.VERSION_14 -> FeatureLevel.RELEASE_0_4;
       case MetadataCodec.VERSION_13 -> FeatureLevel.MIRRORS;
       case MetadataCodec.VERSION_12 -> FeatureLevel.SCHEMAS;
       case MetadataCodec.VERSION_11 -> FeatureLevel.TIERING;

@@ -172,6 +172,9 @@ public final class MetadataCodec {
   /// Only for clusters at [FeatureLevel#MIRRORS] or above.
   static final int VERSION_13 = 13;
 
+  /// Only for clusters at [FeatureLevel#RELEASE_0_4] or above.
+  static final int VERSION_14 = 14;
+
   /// Smallest size of a stored segment record: what bounds a hostile count of them.
   static final int SEGMENT_BYTES_MIN = 8 + 4 + 8 + 4 + 8 + 2 + 2 + 1;
 
@@ -323,9 +326,9 @@ public final class MetadataCodec {
     if (version < VERSION_1) {
       throw new MalformedBytes("metadata of format version " + version);
     }
-    if (version > VERSION_13) {
+    if (version > VERSION_14) {
       throw new MalformedBytes(
-          "metadata of format version " + version + "; this program reads versions 1 to 13",
+          "metadata of format version " + version + "; this program reads versions 1 to 14",
           UnsupportedLevel.ofFormat(version));
     }
   }

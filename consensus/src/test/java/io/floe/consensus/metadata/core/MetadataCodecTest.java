@@ -496,14 +496,14 @@ class MetadataCodecTest {
 
   @Test
   void refusesWhatANewerProgramWrote() {
-    assertThatThrownBy(() -> MetadataCodec.decode(new byte[] {14, 1, 0, 0}))
+    assertThatThrownBy(() -> MetadataCodec.decode(new byte[] {15, 1, 0, 0}))
         .isInstanceOf(MalformedBytes.class)
-        .hasMessage("metadata of format version 14; this program reads versions 1 to 13");
+        .hasMessage("metadata of format version 15; this program reads versions 1 to 14");
     assertThatThrownBy(() -> CommandCodec.decode(new byte[] {0, 1, 0, 0}))
         .isInstanceOf(MalformedBytes.class);
-    assertThatThrownBy(() -> new MetadataSnapshot.Assembler().add(new byte[] {14, 1}))
+    assertThatThrownBy(() -> new MetadataSnapshot.Assembler().add(new byte[] {15, 1}))
         .isInstanceOf(MalformedBytes.class)
-        .hasMessageContaining("version 14");
+        .hasMessageContaining("version 15");
     assertThatThrownBy(() -> MetadataCodec.decode(new byte[] {1, 77}))
         .isInstanceOf(MalformedBytes.class)
         .hasMessageContaining("unknown type 77");
