@@ -41,7 +41,9 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
   public void openChannel() {
     super.openChannel();
     UdpSocket socket = UdpSocket.of(receiveDatagramChannel);
-    if (socket == null) {
+    if (!owner.settings().usesOffload()) {
+      owner.receiveRefused(UdpEndpoints.SWITCHED_OFF);
+    } else if (socket == null) {
       owner.receiveRefused(UdpEndpoints.NO_NATIVE_CALLS);
     } else if (!socket.enableReceiveOffload()) {
       owner.receiveRefused("the kernel lacks UDP_GRO (Linux 5.0)");

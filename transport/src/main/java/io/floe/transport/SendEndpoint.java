@@ -38,14 +38,20 @@ final class SendEndpoint extends SendChannelEndpoint {
     super.openChannel();
     UdpSocket socket = UdpSocket.of(sendDatagramChannel);
     blocks.socket = socket;
-    String unavailable =
-        socket == null
-            ? UdpEndpoints.NO_NATIVE_CALLS
-            : socket.canSegment() ? null : "the kernel lacks UDP_SEGMENT (Linux 4.18)";
     int datagramBytesMax = Datagrams.bytesMax(owner.settings(), udpChannel().remoteData());
-    sender = new BlockSender(blocks, datagramBytesMax, unavailable, owner.counters());
+    sender = new BlockSender(blocks, datagramBytesMax, whyNoOffload(socket), owner.counters());
     readiness = owner.watch(this);
     owner.add(this);
+  }
+
+  private @Nullable String whyNoOffload(@Nullable UdpSocket socket) {
+    if (!owner.settings().usesOffload()) {
+      return UdpEndpoints.SWITCHED_OFF;
+    }
+    if (socket == null) {
+      return UdpEndpoints.NO_NATIVE_CALLS;
+    }
+    return socket.canSegment() ? null : "the kernel lacks UDP_SEGMENT (Linux 4.18)";
   }
 
   /// Why each datagram takes a system call; null if it does not. Any thread.

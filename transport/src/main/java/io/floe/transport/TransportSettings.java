@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 ///   pauses cost at most the sessions
 /// @param idlePauseMax longest sleep of the transport's two threads when nothing goes on, in whole
 ///   milliseconds; a message wakes them, only their own timers wait
+/// @param usesOffload whether the kernel may cut and join datagrams
 public record TransportSettings(
     NodeId node,
     String clusterId,
@@ -54,7 +55,8 @@ public record TransportSettings(
     int peersExpected,
     Duration peerTimeout,
     Duration pauseMax,
-    Duration idlePauseMax) {
+    Duration idlePauseMax,
+    boolean usesOffload) {
 
   /// Limits of `mtuBytes` and `loopbackMtuBytes`, which are multiples of [#MTU_ALIGNMENT].
   public static final int MTU_BYTES_MIN = 576;
@@ -143,6 +145,7 @@ public record TransportSettings(
     private Duration peerTimeout = Duration.ofSeconds(2);
     private Duration pauseMax = Duration.ofMinutes(5);
     private Duration idlePauseMax = Duration.ofMillis(10);
+    private boolean usesOffload = true;
 
     private Builder(
         NodeId node, String clusterId, ProcessIncarnation incarnation, DataAddress bind) {
@@ -217,6 +220,11 @@ public record TransportSettings(
       return this;
     }
 
+    public Builder usesOffload(boolean usesOffload) {
+      this.usesOffload = usesOffload;
+      return this;
+    }
+
     /// The settings.
     ///
     /// @throws IllegalArgumentException that names every value that is out of range
@@ -238,7 +246,8 @@ public record TransportSettings(
           peersExpected,
           peerTimeout,
           pauseMax,
-          idlePauseMax);
+          idlePauseMax,
+          usesOffload);
     }
   }
 

@@ -15,6 +15,8 @@ final class UdpEndpoints implements IdleStrategy {
   static final String NO_NATIVE_CALLS =
       "offload needs Linux on amd64 or aarch64, and the JVM flag --enable-native-access";
 
+  static final String SWITCHED_OFF = "floe.replication.udp-offload is off";
+
   private final TransportSettings settings;
   private final WakeableIdle idle;
   private final UdpCounters counters;

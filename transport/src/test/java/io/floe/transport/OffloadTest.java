@@ -61,6 +61,22 @@ class OffloadTest {
     }
   }
 
+  @Test
+  void eachDatagramTakesASystemCallWhenOffloadIsSwitchedOff() throws Exception {
+    try (Station a = Station.start(1, 1, s -> s.loopbackMtuBytes(MTU).usesOffload(false));
+        Station b = station(2)) {
+      Station.connect(a, b);
+      transfer(a, b);
+      transfer(b, a);
+
+      TransportStatistics.Network network = a.transport.statistics().network();
+      assertThat(network.sendRefusal()).contains("udp-offload is off");
+      assertThat(network.receiveRefusal()).contains("udp-offload is off");
+      // The two counters are not read at the same instant.
+      assertThat(network.datagramsSent()).isLessThan(network.sendCalls() * 11 / 10);
+    }
+  }
+
   /// The proxy has no receive offload, like a node of release 0.2.0.
   @Test
   void eachDatagramFitsTheMtuAndHasWholeFragments() throws Exception {

@@ -21,6 +21,7 @@ record DataPlaneSettings(
     TransportSizes sizes,
     Duration peerTimeout,
     Duration idlePauseMax,
+    boolean usesOffload,
     Duration goneAfter,
     long repairBytesPerSecond,
     Duration scrubInterval,
@@ -40,6 +41,7 @@ record DataPlaneSettings(
         TransportSizes.of(config),
         config.getDuration("peer-timeout"),
         config.getDuration("idle-pause-max"),
+        config.getBoolean("udp-offload"),
         config.getDuration("gone-after"),
         config.getBytes("repair-rate"),
         config.getDuration("scrub-interval"),
@@ -80,6 +82,7 @@ record DataPlaneSettings(
         .directory(directory)
         .peerTimeout(peerTimeout)
         .idlePauseMax(idlePauseMax)
+        .usesOffload(usesOffload)
         .build();
   }
 }
