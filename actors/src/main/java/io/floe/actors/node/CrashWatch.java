@@ -7,7 +7,9 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
+import java.net.SocketOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import jdk.net.ExtendedSocketOptions;
 import org.slf4j.Logger;
@@ -65,10 +67,7 @@ final class CrashWatch implements AutoCloseable {
   private void attempt() {
     // A socket without arguments would use the JVM's SOCKS proxy, and Pekko does not.
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      socket.setKeepAlive(true);
-      if (socket.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
-        socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEPALIVE_SECONDS);
-      }
+      keepAlive(socket);
       socket.connect(
           new InetSocketAddress(address.host(), address.port()),
           (int) TimeUnit.NANOSECONDS.toMillis(detector.connectTimeoutNanos()));
@@ -81,6 +80,17 @@ final class CrashWatch implements AutoCloseable {
     } catch (IOException e) {
       LOG.atDebug().addKeyValue("address", address).log("cannot watch a peer: {}", e.toString());
       detector.failed();
+    }
+  }
+
+  /// The idle time applies only to the first probe; the later ones follow at the interval.
+  static void keepAlive(Socket socket) throws IOException {
+    socket.setKeepAlive(true);
+    for (SocketOption<Integer> option :
+        List.of(ExtendedSocketOptions.TCP_KEEPIDLE, ExtendedSocketOptions.TCP_KEEPINTERVAL)) {
+      if (socket.supportedOptions().contains(option)) {
+        socket.setOption(option, KEEPALIVE_SECONDS);
+      }
     }
   }
 

@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import jdk.net.ExtendedSocketOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -96,6 +97,17 @@ class CrashWatchesTest {
       watches.forget(listener.peer);
       listener.connection.setSoTimeout(60_000);
       assertThat(listener.connection.getInputStream().read()).isEqualTo(-1);
+    }
+  }
+
+  @Test
+  void sendsEveryKeepaliveAfterThirtySeconds() throws Exception {
+    try (Socket socket = new Socket()) {
+      CrashWatch.keepAlive(socket);
+
+      assertThat(socket.getKeepAlive()).isTrue();
+      assertThat(socket.getOption(ExtendedSocketOptions.TCP_KEEPIDLE)).isEqualTo(30);
+      assertThat(socket.getOption(ExtendedSocketOptions.TCP_KEEPINTERVAL)).isEqualTo(30);
     }
   }
 }
