@@ -61,6 +61,19 @@ final class RingTest {
   }
 
   @Test
+  void everyOperationInFlightCanHaveAKernelWorker() throws UringUnavailableException {
+    try (Ring ring = Ring.open(library, 1_024)) {
+      ring.enable();
+      ring.push(Abi.IORING_OP_NOP, -1, 0, 0, 0, 0, 1);
+      ring.enter(1);
+
+      int limit = ring.limitWorkers(0);
+      Assumptions.assumeTrue(limit != -Errno.EINVAL, "the kernel is older than 5.15");
+      assertThat(limit).isEqualTo(1_024);
+    }
+  }
+
+  @Test
   void losesNoCompletionWhenTheirQueueOverflows() throws UringUnavailableException {
     for (boolean isModern : new boolean[] {true, false}) {
       try (Ring ring = Ring.open(library, library::enter, 4, 4, isModern)) {

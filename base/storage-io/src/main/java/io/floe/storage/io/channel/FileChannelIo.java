@@ -54,6 +54,13 @@ public final class FileChannelIo implements StorageIo {
   private final Queue<Ended> ended = new ConcurrentLinkedQueue<>();
 
   private final ExecutorService workers;
+
+  /// A thread for each sync in flight, so at most `depth`. A sync can take as long as the disk
+  /// needs for the whole file, and neither a transfer nor another file's sync may wait for that.
+  private final ExecutorService syncers =
+      Executors.newCachedThreadPool(
+          Thread.ofPlatform().name("floe-file-sync-", 0).daemon().factory());
+
   private int inFlight;
   private volatile boolean isWoken;
   private volatile boolean isClosed;
@@ -165,7 +172,7 @@ public final class FileChannelIo implements StorageIo {
     ChannelFile own = own(file);
     TransferRules.check(own, position, source);
     ByteBuffer bytes = source.asByteBuffer();
-    submit(own, operation, () -> own.channel.write(bytes, position));
+    submit(workers, own, operation, () -> own.channel.write(bytes, position));
   }
 
   @Override
@@ -173,13 +180,14 @@ public final class FileChannelIo implements StorageIo {
     ChannelFile own = own(file);
     TransferRules.checkTarget(own, position, target);
     ByteBuffer bytes = target.asByteBuffer();
-    submit(own, operation, () -> Math.max(0, own.channel.read(bytes, position)));
+    submit(workers, own, operation, () -> Math.max(0, own.channel.read(bytes, position)));
   }
 
   @Override
   public void sync(StorageFile file, long operation) {
     ChannelFile own = own(file);
     submit(
+        syncers,
         own,
         operation,
         () -> {
@@ -188,7 +196,7 @@ public final class FileChannelIo implements StorageIo {
         });
   }
 
-  private void submit(ChannelFile file, long operation, Work work) {
+  private void submit(ExecutorService threads, ChannelFile file, long operation, Work work) {
     owner.claim();
     refuseClosed();
     if (inFlight == depth) {
@@ -196,7 +204,7 @@ public final class FileChannelIo implements StorageIo {
     }
     file.begin();
     inFlight++;
-    workers.execute(() -> run(file, operation, work));
+    threads.execute(() -> run(file, operation, work));
   }
 
   private void run(ChannelFile file, long operation, Work work) {
@@ -295,6 +303,7 @@ public final class FileChannelIo implements StorageIo {
     }
     isClosed = true;
     workers.close();
+    syncers.close();
     files.forEach(FileChannelIo::closeChannel);
     files.clear();
   }

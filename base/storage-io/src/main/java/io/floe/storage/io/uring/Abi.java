@@ -70,6 +70,7 @@ final class Abi {
   static final int IORING_SQ_TASKRUN = 1 << 2;
   static final int IORING_FSYNC_DATASYNC = 1;
   static final int IORING_REGISTER_ENABLE_RINGS = 12;
+  static final int IORING_REGISTER_IOWQ_MAX_WORKERS = 19;
 
   // fcntl.h, sys/eventfd.h, poll.h; O_DIRECT is one of the few that differ between processors.
   static final int O_RDONLY = 0;

@@ -106,9 +106,9 @@ final class LibUring {
     }
   }
 
-  int register(int ringDescriptor, int what) {
+  int register(int ringDescriptor, int what, MemorySegment arguments, int count) {
     try {
-      return (int) register.invokeExact(ringDescriptor, what, MemorySegment.NULL, 0);
+      return (int) register.invokeExact(ringDescriptor, what, arguments, count);
     } catch (Throwable e) {
       throw LibC.unexpected(e);
     }

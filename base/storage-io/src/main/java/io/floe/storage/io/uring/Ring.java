@@ -208,11 +208,24 @@ final class Ring implements AutoCloseable {
   /// Binds the ring to the calling thread.
   void enable() {
     if (isDisabledAtFirst) {
-      int outcome = library.register(descriptor, Abi.IORING_REGISTER_ENABLE_RINGS);
+      int outcome =
+          library.register(descriptor, Abi.IORING_REGISTER_ENABLE_RINGS, MemorySegment.NULL, 0);
       if (outcome < 0) {
         throw new IllegalStateException("enabling io_uring failed: " + Errno.describe(outcome));
       }
     }
+    // The kernel runs each sync on a worker, and by default has only four for each CPU. A commit
+    // would then wait behind the syncs of other files.
+    limitWorkers(sqMask + 1);
+  }
+
+  /// Sets how many kernel workers may run operations on files; 0 changes nothing. Returns the
+  /// previous limit, or a negative error number before Linux 5.15.
+  int limitWorkers(int count) {
+    // The second value is for operations that may wait for ever, which a store has none of.
+    MemorySegment limits = arena.allocateFrom(JAVA_INT, count, 0);
+    int outcome = library.register(descriptor, Abi.IORING_REGISTER_IOWQ_MAX_WORKERS, limits, 2);
+    return outcome < 0 ? outcome : limits.get(JAVA_INT, 0);
   }
 
   /// Queues an operation, for the next [#enter].
