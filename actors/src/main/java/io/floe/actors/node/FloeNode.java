@@ -12,6 +12,7 @@ import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.RaftSettings;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.model.NodeId;
+import io.floe.model.ProcessIncarnation;
 import io.floe.model.TemporaryDirectories;
 import io.floe.model.batch.NativeCodecs;
 import io.floe.model.metadata.FeatureLevel;
@@ -75,6 +76,7 @@ public final class FloeNode implements AutoCloseable {
   private final NodeSettings settings;
   private final DirectoryLock lock;
   private final SegmentStore store;
+  private final GenerationWriter generations;
   private final ActorSystem<NodeGuardian.Command> system;
   private final LogService service;
   private final CompletableFuture<Throwable> failed;
@@ -87,6 +89,7 @@ public final class FloeNode implements AutoCloseable {
       NodeSettings settings,
       DirectoryLock lock,
       SegmentStore store,
+      GenerationWriter generations,
       ActorSystem<NodeGuardian.Command> system,
       LogService service,
       CompletableFuture<Throwable> failed,
@@ -99,6 +102,7 @@ public final class FloeNode implements AutoCloseable {
     this.isClosed = isClosed;
     this.plane = plane;
     this.store = store;
+    this.generations = generations;
     this.system = system;
     this.service = service;
     this.failed = failed;
@@ -154,6 +158,7 @@ public final class FloeNode implements AutoCloseable {
     NodeIdentity.createDirectory(settings.dataDir());
     DirectoryLock lock = null;
     SegmentStore store = null;
+    GenerationWriter writer = null;
     FloeNode started = null;
     try {
       lock = DirectoryLock.acquire(settings.dataDir());
@@ -162,10 +167,16 @@ public final class FloeNode implements AutoCloseable {
       NodeIdentity found = NodeIdentity.loadOrMake(settings.dataDir(), settings.nodeId());
       prepareMetadataDirectories(settings.dataDir());
       prepareCodecs(settings.dataDir());
+      // Before the store opens, because that already moves and deletes segments.
+      DirectoryGenerations generations = new DirectoryGenerations(settings.dataDir(), directories);
+      generations.requireCurrent(found.clusterId());
       store = opener.open(storeSettings, directories);
       IdentityFile identity = new IdentityFile(settings.dataDir(), found, store.incarnation());
-      started = startActors(settings, namedListeners, identity, floe, lock, store);
+      writer = GenerationWriter.start(generations, identity::clusterId, GenerationWriter.INTERVAL);
+      started = startActors(settings, namedListeners, identity, floe, lock, store, writer);
       return started;
+    } catch (IOException e) {
+      throw new NodeStartException("a directory of the node cannot be read: " + e, e);
     } catch (StoreException e) {
       throw new NodeStartException(String.valueOf(e.getMessage()), e);
     } catch (ConfigException e) {
@@ -174,6 +185,9 @@ public final class FloeNode implements AutoCloseable {
       if (started == null) {
         if (store != null) {
           store.close();
+        }
+        if (writer != null) {
+          writer.close();
         }
         if (lock != null) {
           lock.close();
@@ -208,8 +222,10 @@ public final class FloeNode implements AutoCloseable {
       IdentityFile identity,
       Config floe,
       DirectoryLock lock,
-      SegmentStore store)
-      throws NodeStartException {
+      SegmentStore store,
+      GenerationWriter generations)
+      throws NodeStartException, StoreException, IOException {
+    ProcessIncarnation lastStart = LastStart.read(settings.dataDir());
     Duration startTimeout = floe.getDuration("node.start-timeout");
     Duration drainTimeout = floe.getDuration("node.drain-timeout");
     PartitionDirectory directory = new PartitionDirectory();
@@ -241,11 +257,14 @@ public final class FloeNode implements AutoCloseable {
             rack(floe.getString("node.rack")),
             topicDefaults,
             store,
-            (clusterId, process, peers, onFailed) ->
-                DataPlane.start(
-                    dataPlane.transport(
-                        identity.nodeId(), clusterId, process, settings.data(), peers),
-                    onFailed),
+            lastStart,
+            (clusterId, process, peers, onFailed) -> {
+              LastStart.write(settings.dataDir(), process);
+              return DataPlane.start(
+                  dataPlane.transport(
+                      identity.nodeId(), clusterId, process, settings.data(), peers),
+                  onFailed);
+            },
             dataPlane.goneAfter(),
             dataPlane.repairBytesPerSecond(),
             floe.getDuration("retention.check-interval"),
@@ -314,7 +333,17 @@ public final class FloeNode implements AutoCloseable {
         service.metrics().register(tls.metrics());
       }
       return new FloeNode(
-          identity, settings, lock, store, system, service, failed, isClosed, plane, drainTimeout);
+          identity,
+          settings,
+          lock,
+          store,
+          generations,
+          system,
+          service,
+          failed,
+          isClosed,
+          plane,
+          drainTimeout);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof NodeStartException refused
           ? refused
@@ -580,6 +609,7 @@ public final class FloeNode implements AutoCloseable {
         system, LEAVE_TIMEOUT.plusNanos(Math.max(0, deadlineNanos - System.nanoTime())));
     plane.close();
     store.close();
+    generations.close();
     lock.close();
   }
 }

@@ -33,6 +33,7 @@ import io.floe.storage.OffsetRange;
 import io.floe.storage.RecoveredSegment;
 import io.floe.storage.SegmentStore;
 import io.floe.transport.TransportException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -90,12 +91,12 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   /// A part of the node has failed permanently.
   record Fatal(Throwable cause) implements Command {}
 
-  /// How the data plane is opened.
+  /// Records an incarnation in the data directory, and opens the data plane for it.
   @FunctionalInterface
   interface PlaneStarter {
     DataPlane start(
         String clusterId, ProcessIncarnation process, int peers, Consumer<Throwable> onFailed)
-        throws TransportException;
+        throws TransportException, IOException;
   }
 
   /// What a node is made of before its actors start.
@@ -103,6 +104,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   /// @param data the advertised address of the data plane; port 0 = the one that it binds
   /// @param rack failure domain of the node, or null
   /// @param topicDefaults from the node's configuration, by broker names
+  /// @param lastStart see [LastStart]
   /// @param directory of the partitions that it will serve
   /// @param retentionInterval between two looks at what is old enough to go
   /// @param diskStallMax a disk that takes nothing for so long counts as failed
@@ -117,6 +119,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
       @Nullable String rack,
       SortedMap<String, String> topicDefaults,
       SegmentStore store,
+      @Nullable ProcessIncarnation lastStart,
       PlaneStarter planes,
       Duration goneAfter,
       long repairBytesPerSecond,
@@ -237,7 +240,8 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
         new NodeStartup.Store(
             new ReplicaId(parts.identity().nodeId(), store.incarnation()),
             store.recovered().stream().map(NodeGuardian::recovered).toList(),
-            store.segments()));
+            store.segments(),
+            parts.lastStart()));
   }
 
   private static StartupRecovery.Recovered recovered(RecoveredSegment segment) {
@@ -410,7 +414,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
                       // Recorded here, because this actor may stop before it gets the result.
                       parts.plane().opened(plane);
                       return plane;
-                    } catch (TransportException e) {
+                    } catch (TransportException | IOException e) {
                       throw new CompletionException(e);
                     }
                   },

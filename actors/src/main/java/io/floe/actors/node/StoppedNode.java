@@ -8,18 +8,21 @@ import com.typesafe.config.ConfigFactory;
 import io.floe.actors.metadata.OfflineLog;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.UnsupportedLevel;
+import io.floe.consensus.raft.core.Membership;
 import io.floe.consensus.recovery.Inventory;
 import io.floe.consensus.recovery.MetadataCopy;
 import io.floe.consensus.recovery.RecoveryPlan;
 import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.metadata.ReplicaId;
+import io.floe.storage.StoreDirectories;
 import io.floe.storage.StoreException;
 import io.floe.storage.io.FileNames;
 import io.floe.storage.log.DirectoryLock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -146,6 +149,9 @@ final class StoppedNode implements AutoCloseable {
           unreadable);
     }
     try (StoppedStore store = new StoppedStore(StoreConfig.storeIn(dataDir))) {
+      if (log != null && hasOutdatedDirectory()) {
+        log = new MetadataCopy(log.index(), log.term(), Membership.NONE, log.state());
+      }
       StoppedStore.Contents contents =
           store.list(isVerified, step -> progress.accept(step + " of node " + id()));
       return new Inventory(
@@ -159,6 +165,12 @@ final class StoppedNode implements AutoCloseable {
       throw new RecoveryException(
           "the store in " + dataDir + " cannot be read: " + e.getMessage(), e);
     }
+  }
+
+  /// Such a node does not start, and so is no voter.
+  private boolean hasOutdatedDirectory() throws StoreException, IOException {
+    StoreDirectories recorded = new StoreDirectories(List.of(), Long.MAX_VALUE);
+    return new DirectoryGenerations(dataDir, recorded).load(identity.clusterId()) != null;
   }
 
   /// Commits this directory to a plan.

@@ -51,8 +51,17 @@ public final class NodeStartup {
   ///
   /// @param recovered the segments without a footer
   /// @param held all segments
+  /// @param lastStart the last incarnation that started on this copy of the store; null if unknown
   public record Store(
-      ReplicaId replica, List<StartupRecovery.Recovered> recovered, List<SegmentId> held) {}
+      ReplicaId replica,
+      List<StartupRecovery.Recovered> recovered,
+      List<SegmentId> held,
+      @Nullable ProcessIncarnation lastStart) {
+    public Store(
+        ReplicaId replica, List<StartupRecovery.Recovered> recovered, List<SegmentId> held) {
+      this(replica, recovered, held, null);
+    }
+  }
 
   /// The outputs of the startup. No effect may call the startup.
   public interface Effects {
@@ -316,9 +325,27 @@ public final class NodeStartup {
 
   private void open(Store store) {
     NodeRecord previous = metadata.node(store.replica().node());
+    if (previous != null && isOlderCopy(store, previous)) {
+      // It would take the records that it lacks for never acknowledged, and let a seal cut them.
+      fail(
+          ("the data directory is an older copy: it last ran as incarnation %s of node %s, but the"
+                  + " cluster knows incarnation %s. Use the current copy. If it is lost, empty all"
+                  + " of the node's directories and let the cluster re-replicate")
+              .formatted(store.lastStart(), previous.id(), previous.process()));
+      return;
+    }
     phase = new Opening(store);
     effects.openDataPlane(
         previous == null ? new ProcessIncarnation(1) : rules.nextIncarnation(previous.process()));
+  }
+
+  /// Below the level, an earlier release may have run on this copy without recording its start.
+  private boolean isOlderCopy(Store store, NodeRecord registered) {
+    ProcessIncarnation lastStart = store.lastStart();
+    return lastStart != null
+        && metadata.featureLevel().isAtLeast(FeatureLevel.RELEASE_0_4)
+        && registered.replica().equals(store.replica())
+        && registered.process().value() > lastStart.value();
   }
 
   private RegisterNode registration(NodeRecord self) {

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param index of its last entry
 /// @param term of that entry
-/// @param membership of the metadata quorum; [Membership#NONE] for a backup
+/// @param membership of the metadata quorum; [Membership#NONE] for a backup, and for the log of a
+///   node that cannot start because one of its directories is outdated
 public record MetadataCopy(long index, long term, Membership membership, MetadataState state) {
   /// Raft's order of logs: a later copy has every entry that an earlier one knows to be committed.
   static final Comparator<MetadataCopy> OLDEST_FIRST =

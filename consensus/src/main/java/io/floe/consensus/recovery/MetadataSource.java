@@ -6,6 +6,7 @@ import io.floe.model.NodeId;
 import io.floe.model.metadata.MetadataLimits;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -39,7 +40,7 @@ record MetadataSource(MetadataCopy copy, String name, Inventory voter) {
       throw new RecoveryRefused(
           "no surviving directory has any metadata: add another survivor, or a backup with --backup");
     }
-    checkMajorityIsLost(input.survivors(), newest.copy.membership());
+    checkMajorityIsLost(input.survivors());
     return newest;
   }
 
@@ -91,11 +92,20 @@ record MetadataSource(MetadataCopy copy, String name, Inventory voter) {
     }
   }
 
-  private static void checkMajorityIsLost(List<Inventory> survivors, Membership membership)
-      throws RecoveryRefused {
-    List<NodeId> voters =
+  private static void checkMajorityIsLost(List<Inventory> survivors) throws RecoveryRefused {
+    List<Inventory> startable =
         survivors.stream()
-            .filter(each -> each.log() != null && membership.isVoter(each.member()))
+            .filter(each -> each.log() != null && !each.log().membership().equals(Membership.NONE))
+            .toList();
+    Membership membership =
+        startable.stream()
+            .map(each -> Objects.requireNonNull(each.log()))
+            .max(MetadataCopy.OLDEST_FIRST)
+            .map(MetadataCopy::membership)
+            .orElse(Membership.NONE);
+    List<NodeId> voters =
+        startable.stream()
+            .filter(each -> membership.isVoter(each.member()))
             .map(Inventory::node)
             .toList();
     if (voters.size() >= membership.quorum()) {

@@ -31,6 +31,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeStartupTest implements NodeStartup.Effects {
   private static final TopicId TOPIC = new TopicId(new UUID(1, 1));
@@ -278,6 +280,33 @@ class NodeStartupTest implements NodeStartup.Effects {
     startup.answered(commit(proposed.remove()));
     assertThat(proposed).isEmpty();
     assertThat(calls).containsExactly("open 2", "fail");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RELEASE_0_4, 2, 4, fail",
+    "RELEASE_0_4, 2, 5, open 6",
+    // That start ended before it registered.
+    "RELEASE_0_4, 2, 6, open 6",
+    "RELEASE_0_4, 2, , open 6",
+    "RELEASE_0_4, 1, 4, open 6",
+    "MIRRORS, 2, 4, open 6"
+  })
+  void refusesAStoreThatLacksTheLastRegisteredStart(
+      FeatureLevel level, long registeredStore, Long lastStart, String outcome) {
+    commit(new MetadataCommand.FoundCluster("c", level));
+    commit(new MetadataCommand.RegisterNode(node(registeredStore, 5)));
+
+    startup.recovered(
+        state,
+        "c",
+        new NodeStartup.Store(
+            node(2, 1).replica(),
+            List.of(),
+            List.of(),
+            lastStart == null ? null : new ProcessIncarnation(lastStart)));
+
+    assertThat(calls).containsExactly(outcome);
   }
 
   @Override

@@ -71,6 +71,18 @@ record DirectoryPlan(@Nullable StoreMeta meta, List<Entry> directories) {
     return new DirectoryPlan(meta, directories);
   }
 
+  /// The directories that may hold segments, beginning with the first; none if the store is new.
+  List<StoreMeta.Directory> recorded() throws StoreException, IOException {
+    List<StoreMeta.Directory> recorded = new ArrayList<>();
+    for (Entry entry : directories) {
+      StoreMeta found = entry.isRecorded ? read(entry.path) : null;
+      if (found != null) {
+        recorded.add(new StoreMeta.Directory(found.incarnation(), entry.path));
+      }
+    }
+    return recorded;
+  }
+
   static void requireOwner(Path path, StoreMeta found, @Nullable StoreIncarnation owner)
       throws StoreException {
     if (!found.owner().equals(owner)) {

@@ -5,7 +5,11 @@ import io.floe.storage.StoreDirectories;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
 import io.floe.storage.StoreTuning;
+import io.floe.storage.format.StoreMeta;
 import io.floe.storage.io.StorageIo;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 
 /// Opens a data directory as a [SegmentStore].
 public final class SegmentStores {
@@ -34,6 +38,13 @@ public final class SegmentStores {
   /// Opens a store with all directories that it has recorded, for tools. It moves no segment.
   public static SegmentStore openRecorded(StoreSettings settings) throws StoreException {
     return MultiDirectoryOpener.open(settings, null, SegmentStores::openIo);
+  }
+
+  /// The directories that may hold segments of the store in `first`, beginning with that one; none
+  /// if the store is new. Opens and changes nothing.
+  public static List<StoreMeta.Directory> recordedDirectories(
+      Path first, StoreDirectories directories) throws StoreException, IOException {
+    return DirectoryPlan.of(first, directories.listed()).recorded();
   }
 
   private static StorageIo openIo(StoreSettings settings, StoreTuning tuning)

@@ -42,7 +42,9 @@ public final class ChecksummedFile {
     FENCES(5, "fence file", 1),
     BOOT(6, "boot marker", 1),
     CHECKPOINT(7, "store checkpoint", 1),
-    NEW_SEGMENTS(8, "table of new segments", 1);
+    NEW_SEGMENTS(8, "table of new segments", 1),
+    GENERATION(9, "generation file", 1),
+    LAST_START(10, "record of the last start", 1);
 
     final short number;
     private final String format;

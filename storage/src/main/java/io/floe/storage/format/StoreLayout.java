@@ -10,6 +10,7 @@ import java.util.OptionalLong;
 /// ```
 /// LOCK                     held by the one process that has the store open
 /// store.meta               incarnation
+/// generation               written by the node, to tell this directory from an older copy
 /// marks                    what is in doubt or damaged
 /// boot                     the start of the machine in which bytes were written to be synced later
 /// unsynced                 the same after a write or a sync failed: those bytes may be gone

@@ -139,7 +139,7 @@ final class RaftState {
     check(
         index <= log.lastIndex(),
         "R6 commit index",
-        "committed " + index + " is beyond the log: was it damaged?");
+        "committed " + index + " is beyond the log: it is damaged, or is an older copy");
     commitIndex = index;
     return true;
   }
