@@ -1,10 +1,13 @@
 package io.floe.compatibility;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /// Bounded waiting.
 final class Await {
@@ -30,5 +33,21 @@ final class Await {
       }
       Thread.sleep(50);
     }
+  }
+
+  /// Reads something of a new topic, from a node that has learned of it.
+  static <T> T known(String topic, Callable<T> read) throws Exception {
+    Callable<Optional<T>> poll =
+        () -> {
+          try {
+            return Optional.of(read.call());
+          } catch (ExecutionException e) {
+            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+              return Optional.empty();
+            }
+            throw e;
+          }
+        };
+    return until("topic " + topic, poll, Optional::isPresent).orElseThrow();
   }
 }

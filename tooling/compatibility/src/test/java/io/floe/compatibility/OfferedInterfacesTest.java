@@ -110,8 +110,10 @@ final class OfferedInterfacesTest {
 
   private static void assertKept(Collection<String> today, String name) throws IOException {
     for (Release release : Release.with(name)) {
-      assertThat(release.missingFrom(today, name))
-          .as("lines of %s that no longer hold", release.file(name))
+      List<String> missing = release.missingFrom(today, name);
+      // In the description, because Maven's summary keeps only the first line of a failure.
+      assertThat(missing)
+          .as("lines of %s/%s that no longer hold: %s", release, name, missing)
           .isEmpty();
     }
   }

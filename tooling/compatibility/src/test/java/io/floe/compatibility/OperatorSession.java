@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -231,14 +232,10 @@ final class OperatorSession {
       try (WalrusClient walrus = new WalrusClient(ready.path("walrus").asText())) {
         walrus.expect("REGISTER jobs", "OK");
       }
-      Await.until(
-          "topic jobs",
-          () -> Await.result(kafka.admin().listTopics().names()),
-          names -> names.contains("jobs"));
-      floe.facts()
-          .add(
-              "WALRUS_MAX_SEGMENT_ENTRIES=7 gives floe.segment.records="
-                  + kafka.config(KafkaClients.topic("jobs"), "floe.segment.records"));
+      String records =
+          Await.known(
+              "jobs", () -> kafka.config(KafkaClients.topic("jobs"), "floe.segment.records"));
+      floe.facts().add("WALRUS_MAX_SEGMENT_ENTRIES=7 gives floe.segment.records=" + records);
     }
     awaitBrokers(List.of(first, Await.result(second)));
     forceSeal(lost);
@@ -257,20 +254,25 @@ final class OperatorSession {
   /// Gives node 1 a fourth partition to lead: too few for automatic balancing, enough by hand.
   private void rebalance() throws Exception {
     floe.run("topic create moved -r 3");
-    JsonNode segment = floe.run("segment list --json --topic moved").getLast();
+    JsonNode segment =
+        Await.until(
+                "a segment",
+                () -> floe.run("segment list --json --topic moved"),
+                all -> !all.isEmpty())
+            .getLast();
     String move = "moved:0:" + segment.path("segment").asLong() + ":1";
     int writer = segment.path("writer").asInt();
     kafka.alter(KafkaClients.broker(writer), OpType.APPEND, "floe.moves", move);
     Await.until(
         "node 1 to write the partition",
-        () -> configs.read("floe:segments:moved").getLast(),
+        () -> Await.known("moved", () -> configs.read("floe:segments:moved")).getLast(),
         line -> line.contains("\topen\t1\t"));
     List<String> plan =
         Await.until(
             "a planned move", () -> configs.read("floe:rebalance"), moves -> !moves.isEmpty());
     configs.noteLine("floe:rebalance", plan, "moved", 2, 4);
-    floe.run("cluster rebalance --json --dry-run");
-    floe.run("cluster rebalance --json");
+    runUntilItPrints("cluster rebalance --json --dry-run", line -> line.has("to"));
+    runUntilItPrints("cluster rebalance --json", line -> line.path("made").asBoolean());
   }
 
   /// Returns the partition of the new topic `lost` whose only replica is on `node`.
@@ -280,7 +282,8 @@ final class OperatorSession {
     return Await.until(
             "a partition on node " + node,
             () -> {
-              List<TopicPartitionInfo> all = kafka.describe("lost").partitions();
+              List<TopicPartitionInfo> all =
+                  Await.known("lost", () -> kafka.describe("lost")).partitions();
               List<TopicPartitionInfo> there =
                   all.stream().filter(each -> each.replicas().getFirst().id() == node).toList();
               if (there.isEmpty()) {
@@ -302,7 +305,7 @@ final class OperatorSession {
             () -> configs.read("floe:doctor"),
             lines -> lines.stream().anyMatch(line -> line.startsWith("ERROR\tNOT_WRITABLE")));
     configs.noteLine("floe:doctor", doctor, "ERROR\tNOT_WRITABLE", 3, 4, 5, 6);
-    floe.run("doctor --json");
+    runUntilItPrints("doctor --json", report -> report.toString().contains("NOT_WRITABLE"));
     floe.run("segment verify --all --json");
     floe.run("cluster force-seal --lost-node 3,4");
 
@@ -312,9 +315,14 @@ final class OperatorSession {
     List<String> segments =
         Await.until(
             "a gap",
-            () -> configs.read("floe:segments:lost"),
+            () -> Await.known("lost", () -> configs.read("floe:segments:lost")),
             lines -> lines.stream().anyMatch(line -> line.startsWith("gap")));
     configs.noteLine("floe:segments:lost", segments, "gap", 1, 2, 4);
-    floe.run("segment list --json --topic lost");
+    runUntilItPrints("segment list --json --topic lost", line -> line.has("gapFrom"));
+  }
+
+  /// A command asks any node, and that node may not yet have applied what another has shown.
+  private void runUntilItPrints(String command, Predicate<JsonNode> line) throws Exception {
+    Await.until("floe " + command, () -> floe.run(command), all -> all.stream().anyMatch(line));
   }
 }
