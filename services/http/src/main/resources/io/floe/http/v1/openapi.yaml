@@ -2747,11 +2747,12 @@ components:
       type: object
       required:
         [clusterId, url, problem, topics, remoteSegments, remoteBytes, evictedBytes,
-         backlogSegments, points, behind, lastSweepAt, pins, ancestors, retired]
+         backlogSegments, points, behind, lastSweepAt, pins, ancestors, retired, paused,
+         untieredTopics, storeUnread]
       properties:
         clusterId: {type: string}
         url: {type: string, nullable: true, description: "Null if this node has no object store."}
-        problem: {type: string, nullable: true, description: "Why this node cannot tier."}
+        problem: {type: string, nullable: true, description: "Why this node cannot tier, or the worst of its findings about tiering."}
         topics: {type: integer, description: "How many are tiered."}
         remoteSegments: {type: integer, format: int64}
         remoteBytes: {type: integer, format: int64}
@@ -2759,7 +2760,10 @@ components:
         backlogSegments: {type: integer, format: int64}
         points: {type: array, items: {$ref: "#/components/schemas/RestorePoint"}, description: "Oldest first."}
         behind: {type: array, items: {type: string}, description: "Up to 100 partitions that the newest point has in part."}
-        lastSweepAt: {type: integer, format: int64, nullable: true}
+        paused: {type: array, items: {type: string}, description: "Up to 100 tiered topics whose uploads are disabled. No point has their newer records."}
+        untieredTopics: {type: integer, description: "How many topics have no records in any point, apart from internal ones."}
+        storeUnread: {type: boolean, description: "The object store could not be read, so `pins` and `behind` are unknown."}
+        lastSweepAt: {type: integer, format: int64, nullable: true, description: "When the last sweep began."}
         pins: {type: array, items: {type: string}, description: "The clusters for which objects are kept."}
         ancestors: {type: array, items: {type: string}, description: "The clusters that this one was restored from."}
         retired: {type: array, items: {type: string}}
@@ -2782,7 +2786,7 @@ components:
     ObjectVerification:
       type: object
       required:
-        [startedAt, deep, running, objects, bytes, damaged, damage, problem]
+        [startedAt, deep, running, objects, bytes, damaged, damage, restorePoints, otherDamage, problem]
       properties:
         startedAt: {type: integer, format: int64}
         deep: {type: boolean}
@@ -2791,6 +2795,8 @@ components:
         bytes: {type: integer, format: int64}
         damaged: {type: integer, format: int64}
         damage: {type: array, items: {$ref: "#/components/schemas/DamagedObject"}, description: "The first 100."}
+        restorePoints: {type: integer, description: "How many retained restore points were read."}
+        otherDamage: {type: array, items: {type: string}, description: "Missing or corrupt restore points and pins. They count in `damaged`."}
         problem: {type: string, nullable: true, description: "Why the run could not finish."}
 
     DamagedObject:
@@ -3039,7 +3045,8 @@ components:
 
     Partition:
       type: object
-      required: [partition, leader, epoch, replicas, logStartOffset, highWatermark, lastStableOffset]
+      required: [partition, leader, epoch, replicas, logStartOffset, highWatermark, lastStableOffset,
+                 records]
       properties:
         partition: {type: integer}
         leader: {type: integer, nullable: true, description: Null while a leader is being chosen.}
@@ -3047,6 +3054,7 @@ components:
         replicas: {type: array, items: {type: integer}, description: The nodes of the last segment.}
         logStartOffset: {type: integer, format: int64}
         highWatermark: {type: integer, format: int64, nullable: true, description: Null if the leader does not answer.}
+        records: {type: integer, format: int64, nullable: true, description: The offsets of the log that are in no gap.}
         lastStableOffset:
           type: integer
           format: int64
@@ -3129,11 +3137,12 @@ components:
       type: object
       required:
         [items, nextOffset, atEnd, logStartOffset, highWatermark, lastStableOffset, scannedRecords,
-         scannedBytes, skipped]
+         scannedBytes, skipped, remainingRecords]
       properties:
         items: {type: array, items: {$ref: "#/components/schemas/Record"}}
         nextOffset: {type: integer, format: int64}
         atEnd: {type: boolean, description: Whether `nextOffset` has reached the end for this isolation.}
+        remainingRecords: {type: integer, format: int64, description: "Offsets from `nextOffset` to that end, without gaps."}
         logStartOffset: {type: integer, format: int64}
         highWatermark: {type: integer, format: int64}
         lastStableOffset: {type: integer, format: int64, nullable: true, description: Null with `read_uncommitted`.}
@@ -3148,7 +3157,7 @@ components:
         items: {type: array, items: {$ref: "#/components/schemas/Record"}}
         cursor: {type: string, description: Opaque and URL-safe.}
         atEnd: {type: boolean, description: Whether every available partition is read to its end.}
-        remainingRecords: {type: integer, format: int64, description: Offsets after the cursor in the available partitions.}
+        remainingRecords: {type: integer, format: int64, description: "Offsets after the cursor in the available partitions, without gaps."}
         scannedRecords: {type: integer, format: int64}
         scannedBytes: {type: integer, format: int64}
         skipped: {type: array, items: {$ref: "#/components/schemas/SkippedOffsets"}}
@@ -3225,7 +3234,7 @@ components:
       required: [dryRun, deletedRecords, logStartOffset, highWatermark]
       properties:
         dryRun: {type: boolean}
-        deletedRecords: {type: integer, format: int64, description: The offsets by which the log start advances.}
+        deletedRecords: {type: integer, format: int64, description: "The offsets by which the log start advances, without gaps."}
         logStartOffset: {type: integer, format: int64, description: After the deletion.}
         highWatermark: {type: integer, format: int64}
 
