@@ -117,7 +117,9 @@ final class OperatorOutputTest {
             null,
             null,
             List.of());
-    assertThat(written(out -> TopicDescribeCommand.writeText(out, topic, CompactionReport.NONE)))
+    assertThat(
+            written(
+                out -> TopicDescribeCommand.writeText(out, topic, CompactionReport.NONE, Map.of())))
         .containsPattern("records +preferred\n.* 5 +4,3 \\(reassigning\\)\n.* 5 +auto\n");
     assertThat(written(out -> TopicDescribeCommand.writeJson(out, topic, CompactionReport.NONE)))
         .contains("\"preferredReplicas\":[4,3],\"reassigning\":true")
@@ -140,7 +142,9 @@ final class OperatorOutputTest {
             null,
             null,
             List.of());
-    assertThat(written(out -> TopicDescribeCommand.writeText(out, topic, CompactionReport.NONE)))
+    assertThat(
+            written(
+                out -> TopicDescribeCommand.writeText(out, topic, CompactionReport.NONE, Map.of())))
         .contains("  retention.ms=604800000 (default)\n")
         .containsPattern("0 +- +- +3,4 +- +- +-\n");
     assertThat(written(out -> TopicDescribeCommand.writeJson(out, topic, CompactionReport.NONE)))
@@ -163,7 +167,9 @@ final class OperatorOutputTest {
             new TopicDescription.QuorumShortfall(1, 2),
             null,
             List.of());
-    assertThat(written(out -> TopicDescribeCommand.writeText(out, topic, CompactionReport.NONE)))
+    assertThat(
+            written(
+                out -> TopicDescribeCommand.writeText(out, topic, CompactionReport.NONE, Map.of())))
         .contains("WARNING the ack quorum is 1, below min.insync.replicas=2");
     assertThat(written(out -> TopicDescribeCommand.writeJson(out, topic, CompactionReport.NONE)))
         .contains("\"quorumBelowMinInsync\":{\"ackQuorum\":1,\"minInsyncReplicas\":2}");
@@ -188,7 +194,7 @@ final class OperatorOutputTest {
             written(
                 out ->
                     TopicDescribeCommand.writeText(
-                        out, withFactor.apply(1), CompactionReport.NONE)))
+                        out, withFactor.apply(1), CompactionReport.NONE, Map.of())))
         .contains("preallocate=true (no effect in Floe)\n", "retention.ms=5\n");
     assertThat(
             written(
@@ -200,7 +206,7 @@ final class OperatorOutputTest {
             written(
                 out ->
                     TopicDescribeCommand.writeText(
-                        out, withFactor.apply(-1), CompactionReport.NONE)))
+                        out, withFactor.apply(-1), CompactionReport.NONE, Map.of())))
         .contains("preallocate=true\n");
   }
 
@@ -238,7 +244,8 @@ final class OperatorOutputTest {
             null,
             "too early",
             List.of());
-    return written(out -> TopicDescribeCommand.writeText(out, topic, CompactionReport.NONE));
+    return written(
+        out -> TopicDescribeCommand.writeText(out, topic, CompactionReport.NONE, Map.of()));
   }
 
   @Test

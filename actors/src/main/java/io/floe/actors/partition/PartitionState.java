@@ -249,6 +249,17 @@ final class PartitionState {
     return highWatermark.get();
   }
 
+  /// Where a read from `offset` begins: the end of the gap that it is in, or else `offset`. A
+  /// reader in a gap that ends at the log start has missed no record, and must not be out of range:
+  /// its reset policy could skip the records after the gap.
+  long readStart(long offset) {
+    PartitionRecord current = record;
+    // A new chain is visible before its high watermark.
+    return current.gaps().isEmpty()
+        ? offset
+        : Math.min(current.afterGaps(offset), Math.max(offset, highWatermark.get()));
+  }
+
   long logEndOffset() {
     return logEndOffset;
   }

@@ -139,7 +139,7 @@ final class ServedPartition implements PartitionLog {
 
   @Override
   public Wait awaitStableBeyond(long offset, Runnable wake) {
-    return stable.awaitBeyond(offset, wake);
+    return stable.awaitBeyond(state.readStart(offset), wake);
   }
 
   @Override
@@ -159,7 +159,7 @@ final class ServedPartition implements PartitionLog {
 
   @Override
   public Wait awaitBeyond(long offset, Runnable wake) {
-    return state.awaitBeyond(offset, wake);
+    return state.awaitBeyond(state.readStart(offset), wake);
   }
 
   @Override
@@ -297,19 +297,19 @@ final class ServedPartition implements PartitionLog {
 
   @Override
   public CompletableFuture<LogRead> read(long offset, int maxBytes) {
-    return reader.read(offset, maxBytes);
+    return reader.read(state.readStart(offset), maxBytes);
   }
 
   @Override
   public CompletableFuture<LogRead> read(long offset, int maxBytes, Isolation isolation) {
     return isolation == Isolation.READ_COMMITTED
-        ? committed.read(offset, maxBytes)
-        : reader.read(offset, maxBytes);
+        ? committed.read(state.readStart(offset), maxBytes)
+        : read(offset, maxBytes);
   }
 
   @Override
   public long readableBytes(long offset, long limitBytes) {
-    return reader.readableBytes(offset, limitBytes);
+    return reader.readableBytes(state.readStart(offset), limitBytes);
   }
 
   @Override

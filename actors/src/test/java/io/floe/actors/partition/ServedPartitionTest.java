@@ -16,11 +16,15 @@ import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
 import io.floe.model.batch.BatchInfo;
+import io.floe.model.metadata.CompactionState;
+import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaAssignment;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.WriterId;
+import io.floe.model.transaction.Isolation;
 import io.floe.storage.SegmentReads;
 import io.floe.storage.StoreException;
 import java.nio.ByteBuffer;
@@ -232,6 +236,40 @@ class ServedPartitionTest {
     assertThat(served.read(10, 100).join()).isInstanceOf(LogRead.Batches.class);
     assertThat(served.read(500, 100).join()).isInstanceOf(LogRead.Batches.class);
     assertThat(reads.calls).containsExactly("1 [9, 10)", "2 [1000, 1003)", "2 [1000, 1003)");
+  }
+
+  /// As in an untiered topic after a restore, or once retention has removed all before a gap.
+  @Test
+  void aReaderInAGapBelowTheLogStartHasMissedNothing() {
+    ServedPartition served =
+        served(
+            new PartitionRecord(
+                0,
+                1_000,
+                TreePVector.singleton(segment(2, 2, 1_000, -1)),
+                TreePVector.singleton(new ForcedGap(new SegmentId(1), 10, 1_000, "restored")),
+                null,
+                ReplicaAssignment.AUTOMATIC,
+                CompactionState.NONE),
+            _ -> {});
+    for (Isolation isolation : Isolation.values()) {
+      assertThat(served.read(10, 100, isolation).join()).isEqualTo(new LogRead.AtEnd(1_000));
+      assertThat(served.read(9, 100, isolation).join()).isInstanceOf(LogRead.OutOfRange.class);
+    }
+    AtomicInteger wakes = new AtomicInteger();
+    var _ = served.awaitBeyond(10, wakes::incrementAndGet);
+    served.awaitStableBeyond(10, wakes::incrementAndGet).close();
+    assertThat(wakes).hasValue(0);
+
+    served.state().durableHere(1_003);
+    served.state().highWatermarkAdvanced(1_003);
+    assertThat(wakes).hasValue(1);
+    assertThat(served.readableBytes(10, 100)).isEqualTo(3);
+    assertThat(served.read(500, 100).join()).isInstanceOf(LogRead.Batches.class);
+    assertThat(reads.calls).containsExactly("2 [1000, 1003)");
+
+    served.state().trimmed(1_001);
+    assertThat(served.read(10, 100).join()).isInstanceOf(LogRead.OutOfRange.class);
   }
 
   /// A log may have thousands of small segments, and a reader asks again for each few records.

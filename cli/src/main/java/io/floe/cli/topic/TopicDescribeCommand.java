@@ -13,6 +13,7 @@ import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.TextTable;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.ConfigLayer;
+import io.floe.model.metadata.OffsetGaps;
 import io.floe.model.metadata.TopicConfigNotes;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +63,7 @@ public final class TopicDescribeCommand implements Runnable {
           if (!isFirst) {
             out.line("");
           }
-          writeText(out, topic, compaction);
+          writeText(out, topic, compaction, log.segments().gaps(name));
         }
         isFirst = false;
       }
@@ -70,7 +71,10 @@ public final class TopicDescribeCommand implements Runnable {
   }
 
   public static void writeText(
-      StandardOutput out, TopicDescription topic, CompactionReport compaction) {
+      StandardOutput out,
+      TopicDescription topic,
+      CompactionReport compaction,
+      Map<Integer, OffsetGaps> gaps) {
     out.line(topic.name() + "  " + topic.id());
     Map<String, String> notes = configNotes(topic);
     topic.configs().forEach((key, value) -> out.line(settingLine(key, value, notes.get(key))));
@@ -128,7 +132,7 @@ public final class TopicDescribeCommand implements Runnable {
               partition.replicas().stream().map(String::valueOf).collect(Collectors.joining(",")),
               numberOrDash(partition.earliest()),
               numberOrDash(partition.latest()),
-              records(partition, compaction),
+              records(partition, compaction, gaps.getOrDefault(partition.index(), OffsetGaps.NONE)),
               preference(partition.preferred()));
       table.row(cells.subList(0, columns.size()).toArray(String[]::new));
     }
@@ -140,8 +144,10 @@ public final class TopicDescribeCommand implements Runnable {
     return "  " + name + "=" + value + (note == null ? "" : " (" + note + ")");
   }
 
-  private static String records(PartitionDescription partition, CompactionReport compaction) {
-    long offsets = partition.latest() < 0 ? -1 : partition.latest() - partition.earliest();
+  private static String records(
+      PartitionDescription partition, CompactionReport compaction, OffsetGaps gaps) {
+    long offsets =
+        partition.latest() < 0 ? -1 : gaps.count(partition.earliest(), partition.latest());
     boolean isBound = offsets > 0 && compaction.sparse().contains(partition.index());
     return (isBound ? "<=" : "") + numberOrDash(offsets);
   }

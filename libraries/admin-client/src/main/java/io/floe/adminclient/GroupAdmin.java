@@ -3,6 +3,7 @@ package io.floe.adminclient;
 import io.floe.adminclient.ConsumeOptions.Start;
 import io.floe.adminclient.RemoteException.Kind;
 import io.floe.api.group.OffsetReset;
+import io.floe.model.metadata.OffsetGaps;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -243,6 +244,7 @@ public final class GroupAdmin {
     UnreadRecords records = UnreadRecords.find(common, unread, endOffsets);
     unread.keySet().removeAll(records.finished());
     Map<TopicPartition, Long> times = records.timestamps();
+    Map<TopicPartition, Long> lags = lags(unread, endOffsets);
     long now = System.currentTimeMillis();
     List<GroupDescription.Progress> progress = new ArrayList<>();
     for (TopicPartition partition : partitions.stream().sorted(ORDER).toList()) {
@@ -257,11 +259,27 @@ public final class GroupAdmin {
               committed.getOrDefault(partition, -1L),
               start == null ? -1 : start.offset(),
               end == null ? -1 : end.offset(),
-              end == null ? -1 : next == null ? 0 : end.offset() - next,
+              end == null ? -1 : lags.getOrDefault(partition, 0L),
               end != null && next == null ? 0 : time == null ? -1 : Math.max(0, now - time),
               readers.get(partition)));
     }
     return progress;
+  }
+
+  /// The offsets from each position to its partition's end, without gaps.
+  private Map<TopicPartition, Long> lags(
+      Map<TopicPartition, Long> positions, Map<TopicPartition, Long> ends) {
+    SegmentAdmin segments = new SegmentAdmin(new TunnelClient(admin));
+    Map<String, Map<Integer, OffsetGaps>> gaps = new HashMap<>();
+    Map<TopicPartition, Long> lags = new HashMap<>();
+    positions.forEach(
+        (partition, position) ->
+            lags.put(
+                partition,
+                gaps.computeIfAbsent(partition.topic(), segments::gaps)
+                    .getOrDefault(partition.partition(), OffsetGaps.NONE)
+                    .count(position, ends.getOrDefault(partition, position))));
+    return lags;
   }
 
   private Map<TopicPartition, Long> offsets(

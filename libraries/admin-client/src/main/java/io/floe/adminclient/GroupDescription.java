@@ -39,8 +39,8 @@ public record GroupDescription(
   /// How far the group is in a partition. Start, end and lag are -1 when no writer tells them.
   ///
   /// @param committed -1 when nothing is committed
-  /// @param lagRecords offsets between the committed one (else the log's start) and the end; 0 when
-  ///   they hold only markers and aborted records
+  /// @param lagRecords offsets between the committed one (else the log's start) and the end,
+  ///   without gaps; 0 when they hold only markers and aborted records
   /// @param lagMillis age of the oldest record that is not committed; 0 when there is none, -1 when
   ///   it could not be read
   /// @param member who reads it now

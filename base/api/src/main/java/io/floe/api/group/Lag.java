@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// A share group's position is its start offset, and the records that it has finished above it do
 /// not count. It has no lag in a partition without a start offset.
 ///
-/// @param records the offsets from the position to the high watermark, added up
+/// @param records the offsets from the position to the high watermark that are in no gap, added up
 /// @param millis the age of the next record to read, where that is greatest; 0 without lag
 public record Lag(@Nullable Long records, @Nullable Long millis) {
   public static final Lag NONE = new Lag(0L, 0L);

@@ -51,7 +51,8 @@ public record OffsetReset(@Nullable String topic, @Nullable Integer partition, T
     }
   }
 
-  /// The committed offset plus a number, which may be negative.
+  /// The committed offset plus a number, which may be negative. A node does not count the offsets
+  /// of gaps.
   public record Shift(long records) implements Target {
     @Override
     public long wanted(long committed, long found) {

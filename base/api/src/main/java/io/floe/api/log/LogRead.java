@@ -32,7 +32,7 @@ public sealed interface LogRead {
   /// operator's forced seal left a gap there.
   record AtEnd(long highWatermark) implements LogRead {}
 
-  /// The offset is below the log start or above the log end.
+  /// The offset is above the log end, or below the log start by more than a gap.
   record OutOfRange(long logStartOffset, long logEndOffset) implements LogRead {}
 
   /// The bytes there are known to be damaged. Reads behind the range go on.

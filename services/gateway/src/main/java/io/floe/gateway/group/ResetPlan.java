@@ -113,7 +113,10 @@ final class ResetPlan {
             throw new GroupAdminException(
                 Reason.UNAVAILABLE, "the leader of " + partition + " did not give its offsets");
           }
-          long after = target.resolve(position, found, range.startOffset(), range.endOffset());
+          long after =
+              target instanceof OffsetReset.Shift(long records)
+                  ? range.clamp(range.gaps().shift(position, records))
+                  : target.resolve(position, found, range.startOffset(), range.endOffset());
           long lagBefore =
               share == null
                   ? range.recordsFrom(position)

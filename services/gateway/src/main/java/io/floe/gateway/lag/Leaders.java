@@ -7,6 +7,7 @@ import io.floe.api.peer.LeaderRequest;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.OffsetGaps;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -23,10 +24,12 @@ public final class Leaders {
   /// For the way there and back.
   private static final Duration GRACE = Duration.ofMillis(1_500);
 
+  private final MetadataView log;
   private final LeaderCalls leaders;
   private final PeerRpc peers;
 
   public Leaders(MetadataView log, PeerRpc peers) {
+    this.log = log;
     this.leaders = LeaderCalls.toLeaders(log);
     this.peers = peers;
   }
@@ -55,7 +58,7 @@ public final class Leaders {
         .forEach(
             (id, outcome) -> {
               if (outcome instanceof LeaderOutcome.Answered<LogRange> answered) {
-                ranges.put(id, answered.value());
+                ranges.put(id, answered.value().with(OffsetGaps.of(log.metadata().partition(id))));
               }
             });
     return ranges;

@@ -7,6 +7,7 @@ import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.Compression;
+import io.floe.testsupport.Waits;
 import io.floe.testsupport.log.MemoryPartition;
 import java.io.IOException;
 import java.time.Duration;
@@ -121,8 +122,21 @@ final class EmptiedTailTest {
     partition.endAt(100);
 
     assertThat(fetch(17, 6)).isEqualTo("marker 99-99");
-    assertThat(fetch(10, 6)).isEqualTo("0 in 6-99");
     assertThat(fetch(4, 6)).isEqualTo("0 in 99-99");
+  }
+
+  @Test
+  void versionTenWaitsBeforeAGapForTheRecordAfterIt() throws IOException {
+    seal(6);
+    partition.endAt(10_000_000_000_000L);
+    assertThat(fetch(10, 6)).isEmpty();
+
+    try (RawClient client = new RawClient(fixture.port())) {
+      client.send(ApiKeys.FETCH, 10, Requests.fetch("t", id, 6).setMaxWaitMs(25_000));
+      Waits.await().until(() -> partition.openWaits() == 1);
+    }
+    appendRecord();
+    assertThat(fetch(10, 6)).isEqualTo("1 in 10000000000000-10000000000000");
   }
 
   @Test

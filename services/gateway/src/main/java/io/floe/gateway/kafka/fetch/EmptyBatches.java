@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// mirror leaves.
 ///
 /// After such a response kafka-go, whose reader sends at most version 10, starts again at offset 1.
-/// These fetches therefore continue after the empty batches. At an emptied tail, those that get no
-/// [LastOffset] get nothing and wait.
+/// These fetches therefore continue after the empty batches. At an emptied tail, and at a gap that
+/// ends the log, those that get no [LastOffset] get nothing and wait.
 ///
 /// kafka-go also takes the header after two empty batches for a record. A response of its version
 /// therefore has only the last batch of such a run.
@@ -28,10 +28,12 @@ final class EmptyBatches {
   private static final short SENT_ALONE_SINCE = 11;
 
   private final boolean isPassing;
+  private final boolean isPassingGaps;
   private Map<FetchPart, Long> passedTo = Map.of();
 
   EmptyBatches(short fetchVersion) {
     isPassing = fetchVersion < SENT_ALONE_SINCE;
+    isPassingGaps = !LastOffset.isSentIn(fetchVersion);
   }
 
   /// Where to read the part.
@@ -42,14 +44,19 @@ final class EmptyBatches {
 
   /// Discards a read that the client must not get, and returns whether to read the part again.
   boolean pass(FetchPart part, LogRead read) {
-    if (!isPassing || !(read instanceof LogRead.Batches batches) || !areEmpty(batches)) {
+    long next;
+    if (isPassing && read instanceof LogRead.Batches batches && areEmpty(batches)) {
+      next = batches.nextOffset();
+    } else if (isPassingGaps && read instanceof LogRead.AtEnd(long end) && end > offset(part)) {
+      next = end;
+    } else {
       return false;
     }
     read.discard();
     if (!hasPassed()) {
       passedTo = new HashMap<>();
     }
-    passedTo.put(part, batches.nextOffset());
+    passedTo.put(part, next);
     return true;
   }
 

@@ -13,7 +13,6 @@ import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.transaction.AbortedTransaction;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,11 +22,8 @@ import org.apache.kafka.common.message.FetchResponseData.LeaderIdAndEpoch;
 import org.apache.kafka.common.message.FetchResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.BaseRecords;
-import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -49,12 +45,6 @@ final class FetchResponseBuilder implements AutoCloseable {
   /// Records up to this size are sent in one write with the response header. For larger ones,
   /// avoiding the copy is worth an extra system call.
   private static final int GATHER_BYTES_MAX = 64 << 10;
-
-  /// Offsets that one batch can cover.
-  private static final long EMPTY_BATCH_OFFSETS = 1L << 31;
-
-  /// Enough for the gap of one forced seal; the client fetches again for more.
-  private static final int EMPTY_BATCHES_MAX = 4;
 
   private final Call<FetchRequest> call;
   private final SessionFetch session;
@@ -211,35 +201,11 @@ final class FetchResponseBuilder implements AutoCloseable {
     return new SliceRecords(slice);
   }
 
+  /// Moves a client across a gap at the end of the log.
   private MemoryRecords acrossGap(long offset, long end, int epoch) {
     return offset < end && LastOffset.isSentIn(call.version())
         ? MemoryRecords.readableRecords(LastOffset.batch(call.version(), end, epoch))
-        : emptyBatches(offset, end, epoch);
-  }
-
-  /// Empty batches, like those that compaction leaves, that move a client across the gap of a
-  /// forced seal. Without them the client would fetch the gap forever.
-  private static MemoryRecords emptyBatches(long offset, long end, int epoch) {
-    long count = Math.ceilDiv(Math.max(0, end - offset), EMPTY_BATCH_OFFSETS);
-    ByteBuffer batches =
-        ByteBuffer.allocate(
-            (int) Math.min(count, EMPTY_BATCHES_MAX) * DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
-    for (long base = offset; batches.hasRemaining(); base += EMPTY_BATCH_OFFSETS) {
-      DefaultRecordBatch.writeEmptyHeader(
-          batches,
-          RecordBatch.CURRENT_MAGIC_VALUE,
-          RecordBatch.NO_PRODUCER_ID,
-          RecordBatch.NO_PRODUCER_EPOCH,
-          RecordBatch.NO_SEQUENCE,
-          base,
-          Math.min(base + EMPTY_BATCH_OFFSETS, end) - 1,
-          epoch,
-          TimestampType.CREATE_TIME,
-          RecordBatch.NO_TIMESTAMP,
-          false,
-          false);
-    }
-    return MemoryRecords.readableRecords(batches.flip());
+        : MemoryRecords.EMPTY;
   }
 
   /// In the order of their first offsets, which some clients rely on.

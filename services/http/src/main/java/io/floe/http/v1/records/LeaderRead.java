@@ -9,6 +9,7 @@ import io.floe.http.rest.Problem;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordCursor;
 import io.floe.model.metadata.ForcedGap;
+import io.floe.model.metadata.OffsetGaps;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.schemas.Decoded;
 import io.floe.schemas.RecordDecoder;
@@ -106,7 +107,7 @@ final class LeaderRead {
   /// A partition with the offsets between which it is read.
   ///
   /// @param end the offset up to which the partition can be read
-  record Range(PartitionLog log, long from, long to, long end) {}
+  record Range(PartitionLog log, OffsetGaps gaps, long from, long to, long end) {}
 
   private LeaderRead(ReadOptions options, @Nullable RecordDecoder decoder, Duration time) {
     this.decoder = decoder;
@@ -127,7 +128,7 @@ final class LeaderRead {
               PartitionRecord record = log == null ? null : call.metadata().partition(log.id());
               if (log != null && record != null) {
                 try {
-                  ranges.add(range(log, record.gaps(), start, request.options()));
+                  ranges.add(range(log, OffsetGaps.of(record), start, request.options()));
                 } catch (Problem problem) {
                   results.add(Result.failed(partition, problem));
                 }
@@ -138,7 +139,7 @@ final class LeaderRead {
     return new Response(results);
   }
 
-  static Range range(PartitionLog log, List<ForcedGap> gaps, Start start, ReadOptions options) {
+  static Range range(PartitionLog log, OffsetGaps gaps, Start start, ReadOptions options) {
     long logStart = log.logStartOffset();
     long end = end(log, options);
     if (options.isBackward()) {
@@ -146,13 +147,7 @@ final class LeaderRead {
           start.kind() == Start.Kind.OFFSET
               ? Math.min(end, Math.max(logStart, start.value()))
               : end;
-      long from = to - options.limit();
-      for (ForcedGap gap : gaps.reversed()) {
-        if (gap.toOffset() > from && gap.fromOffset() < to) {
-          from -= Math.min(to, gap.toOffset()) - gap.fromOffset();
-        }
-      }
-      return new Range(log, Math.max(logStart, from), to, end);
+      return new Range(log, gaps, Math.max(logStart, gaps.shift(to, -options.limit())), to, end);
     }
     long highWatermark = log.highWatermark();
     long from =
@@ -166,7 +161,7 @@ final class LeaderRead {
                   .orElse(highWatermark);
         };
     long endAfterSearch = end(log, options);
-    return new Range(log, from, endAfterSearch, endAfterSearch);
+    return new Range(log, gaps, from, endAfterSearch, endAfterSearch);
   }
 
   private static long end(PartitionLog log, ReadOptions options) {
@@ -272,13 +267,23 @@ final class LeaderRead {
     return decoder == null || System.nanoTime() - deadlineNanos < 0;
   }
 
-  /// A log can only be scanned forward, so this scans growing windows from the end.
+  /// A log can only be scanned forward, so this scans growing windows from the end. It passes a gap
+  /// in one step.
   private void readBackward(PartitionScanner scanner, Range range) {
     rank = Long.MAX_VALUE;
     long end = range.to();
     long lowest = range.from();
-    for (long size = WINDOW_MIN; end > lowest; size = Math.min(size * 4, WINDOW_MAX)) {
-      long from = Math.max(lowest, end - size);
+    long size = WINDOW_MIN;
+    while (end > lowest) {
+      ForcedGap gap = range.gaps().lastBelow(end);
+      if (gap != null && gap.toOffset() >= end) {
+        long before = Math.max(lowest, gap.fromOffset());
+        scanner.noteGap(before, end);
+        end = before;
+        continue;
+      }
+      long from = Math.max(Math.max(lowest, gap == null ? 0 : gap.toOffset()), end - size);
+      size = Math.min(size * 4, WINDOW_MAX);
       if (scanner.hasMissingRecords()) {
         // One compacted batch can cover a billion offsets.
         from = Math.max(lowest, scanner.batchStart(from));

@@ -2,6 +2,7 @@ package io.floe.http.v1.records;
 
 import io.floe.http.rest.Call;
 import io.floe.http.rest.Problem;
+import io.floe.model.metadata.OffsetGaps;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.security.QuotaKind;
 import java.time.Duration;
@@ -123,7 +124,10 @@ final class MergedRead {
 
   long remainingRecords() {
     return latest.answers().values().stream()
-        .mapToLong(result -> Math.max(0, result.end() - result.nextOffset()))
+        .mapToLong(
+            result ->
+                OffsetGaps.of(topic.partition(result.partition()))
+                    .count(result.nextOffset(), result.end()))
         .sum();
   }
 

@@ -36,6 +36,9 @@ final class PartitionScanner {
   /// The log returns the first batch whole, whatever the limit.
   static final int ONE_BATCH = 1;
 
+  private static final String GAP_CAUSE =
+      "a forced seal, a recovery or a restore left these offsets without records";
+
   private final PartitionLog log;
   private final Isolation isolation;
   private final long deadlineNanos;
@@ -253,8 +256,13 @@ final class PartitionScanner {
             || System.nanoTime() - deadlineNanos >= 0;
   }
 
+  /// Reports a gap that the caller passes without a scan.
+  void noteGap(long from, long to) {
+    skipped.add(new Skipped(log.id().index(), from, to, Skipped.GAP, GAP_CAUSE));
+  }
+
   private void skipGap(long to) {
-    skip(to, Skipped.GAP, "an operator sealed a segment by force, or gave it up");
+    skip(to, Skipped.GAP, GAP_CAUSE);
   }
 
   private void skip(long to, String reason, String detail) {

@@ -9,6 +9,7 @@ import io.floe.http.rest.Problem;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.OffsetGaps;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
 import java.time.Duration;
@@ -49,7 +50,8 @@ final class Partitions {
       List<Integer> replicas,
       long logStartOffset,
       @Nullable Long highWatermark,
-      @Nullable Long lastStableOffset) {}
+      @Nullable Long lastStableOffset,
+      @Nullable Long records) {}
 
   static ApiResponse list(Call call) {
     TopicRecord topic = call.topic();
@@ -147,6 +149,9 @@ final class Partitions {
         partition.last().holders().stream().map(replica -> replica.node().value()).toList(),
         offsets == null ? partition.logStartOffset() : offsets.logStartOffset(),
         offsets == null ? null : offsets.highWatermark(),
-        offsets == null ? null : offsets.lastStableOffset());
+        offsets == null ? null : offsets.lastStableOffset(),
+        offsets == null
+            ? null
+            : OffsetGaps.of(partition).count(offsets.logStartOffset(), offsets.highWatermark()));
   }
 }

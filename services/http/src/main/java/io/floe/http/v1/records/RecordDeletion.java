@@ -8,6 +8,7 @@ import io.floe.http.rest.PeerOperation;
 import io.floe.http.rest.Problem;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.OffsetGaps;
 import io.floe.model.metadata.TopicRecord;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +56,10 @@ final class RecordDeletion {
             : trim(call, topic, new Request(topic.id().value(), partition, before));
     return ApiResponse.ok(
         new Deleted(
-            isDryRun, logStart - offsets.logStartOffset(), logStart, offsets.highWatermark()));
+            isDryRun,
+            OffsetGaps.of(topic.partition(partition)).count(offsets.logStartOffset(), logStart),
+            logStart,
+            offsets.highWatermark()));
   }
 
   private static Start before(Call call) {

@@ -111,6 +111,27 @@ class LeaderReadTest {
   }
 
   @Test
+  void passesTheGapsOfRestoresInOneStepEach() {
+    long jump = 10_000_000_000_000L;
+    StoredBatches log = new StoredBatches(0);
+    log.append(1, 1, 2);
+    log.gap(jump);
+    log.gap(jump);
+    log.appendAfter(50, 3);
+    log.gap(jump);
+
+    LeaderRead.Result result = read(log, Start.LATEST, options(true, 2, 1024));
+
+    assertThat(result.failure()).isNull();
+    assertThat(result.records()).extracting(RecordCopy::timestamp).containsExactly(2L, 3L);
+    assertThat(skipped(result))
+        .containsExactly("gap 2-20000000000002", "gap 20000000000053-30000000000053");
+    assertThat(read(log, Start.offset(jump), options(true, 1, 1024)).records())
+        .extracting(RecordCopy::offset)
+        .containsExactly(1L);
+  }
+
+  @Test
   void returnsTheRecordsBeforeAFailureAndThenTheFailure() {
     StoredBatches log = new StoredBatches(0);
     log.append(1, 1, 2);

@@ -12,6 +12,7 @@ import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordCursor;
 import io.floe.model.metadata.ForcedGap;
+import io.floe.model.metadata.OffsetGaps;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
@@ -106,7 +107,7 @@ final class StoredBatches {
                               read((long) arguments[0], (int) arguments[1]));
                       default -> throw new UnsupportedOperationException(method.getName());
                     });
-    return LeaderRead.range(log, gaps, start, options);
+    return LeaderRead.range(log, new OffsetGaps(gaps), start, options);
   }
 
   private LogRead read(long offset, int maxBytes) {

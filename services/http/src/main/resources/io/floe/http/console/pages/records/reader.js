@@ -173,7 +173,7 @@ export class Reader {
         { path: { topic, partition: Number(partition) }, query: { ...query, from, before }, signal });
       next = { from: String(page.nextOffset) };
       this.#logStartOffset = page.logStartOffset;
-      this.remainingRecords = Math.max(0, (page.lastStableOffset ?? page.highWatermark) - page.nextOffset);
+      this.remainingRecords = page.remainingRecords;
       this.isHeldBack = (page.lastStableOffset ?? page.highWatermark) < page.highWatermark;
     } else {
       const start = /** @type {'earliest' | 'latest' | undefined} */ (from);

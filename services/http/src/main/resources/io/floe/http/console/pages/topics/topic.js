@@ -114,7 +114,7 @@ function partitionsTab(view, { name, compacted, sparse }) {
       { label: 'Replicas on nodes', isOptional: true, cell: (row) => row.replicas.join(', ') },
       { label: 'Start offset', kind: 'number', isOptional: true, cell: (row) => count(row.logStartOffset) },
       { label: 'End offset', kind: 'number', help: 'The high watermark', cell: (row) => count(row.highWatermark) },
-      { label: 'Records', kind: 'number', help: 'Counts offsets; compaction and transactions leave fewer records', isOptional: true, cell: (row) => recordCount(row.highWatermark === null ? null : row.highWatermark - row.logStartOffset, compacted || sparse) },
+      { label: 'Records', kind: 'number', help: 'Counts offsets outside gaps; compaction and transactions leave fewer records', isOptional: true, cell: (row) => recordCount(row.records, compacted || sparse) },
     ]));
   return card({}, list.element);
 }
