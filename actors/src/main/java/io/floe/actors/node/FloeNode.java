@@ -158,6 +158,7 @@ public final class FloeNode implements AutoCloseable {
     try {
       lock = DirectoryLock.acquire(settings.dataDir());
       StoppedNode.requireNoPendingRecovery(settings.dataDir());
+      SecurityRequirement.check(settings.dataDir(), floe.atKey("floe"));
       NodeIdentity.requireNumber(settings);
       NodeIdentity found = NodeIdentity.loadOrMake(settings.dataDir(), settings.nodeId());
       prepareMetadataDirectories(settings.dataDir());

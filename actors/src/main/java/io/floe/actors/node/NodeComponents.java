@@ -205,7 +205,8 @@ final class NodeComponents {
                 () -> log().log().metadata(),
                 context.getSystem().scheduler(),
                 rolls,
-                replication::isDiskShort),
+                replication::isDiskShort,
+                SecurityRequirement.isSecured(context.getSystem().settings().config())),
             tier);
     AtomicReference<ClusterStatus> status = new AtomicReference<>(ClusterStatus.UNKNOWN);
     Cluster cluster = Cluster.get(context.getSystem());

@@ -121,6 +121,8 @@ final class StoredClusterTest {
             restored.resolve("node-1").toString(),
             "--node-id",
             "1",
+            // The fixture has users, and its point does not record that the cluster was open.
+            "--allow-open",
             "--accept-loss"));
 
     try (FloeProcess node = startOneNode(restored, "--config", config);
