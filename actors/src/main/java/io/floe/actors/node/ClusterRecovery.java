@@ -53,6 +53,7 @@ public final class ClusterRecovery implements AutoCloseable {
   /// @param isVerified whether to read and check every sealed replica
   /// @param isDryRun whether the plan will only be shown, so that no new directory is created
   /// @param tiering the cluster's object store, whose newest restore point counts as a backup
+  /// @param isOpenAllowed whether a new directory of a secured cluster may start without security
   public record Request(
       List<Path> dataDirs,
       @Nullable Integer nodeId,
@@ -62,7 +63,8 @@ public final class ClusterRecovery implements AutoCloseable {
       String reason,
       boolean isVerified,
       boolean isDryRun,
-      @Nullable ConfiguredStore tiering) {
+      @Nullable ConfiguredStore tiering,
+      boolean isOpenAllowed) {
     /// Without an object store.
     public Request(
         List<Path> dataDirs,
@@ -73,7 +75,7 @@ public final class ClusterRecovery implements AutoCloseable {
         String reason,
         boolean isVerified,
         boolean isDryRun) {
-      this(dataDirs, nodeId, inventories, backup, plan, reason, isVerified, isDryRun, null);
+      this(dataDirs, nodeId, inventories, backup, plan, reason, isVerified, isDryRun, null, false);
     }
   }
 
@@ -91,10 +93,16 @@ public final class ClusterRecovery implements AutoCloseable {
 
   private final List<StoppedNode> nodes;
   private final RecoveryPlan plan;
+  private final RecoveryReport report;
   private final Consumer<String> progress;
 
-  private ClusterRecovery(List<StoppedNode> nodes, RecoveryPlan plan, Consumer<String> progress) {
+  private ClusterRecovery(
+      List<StoppedNode> nodes,
+      RecoveryPlan plan,
+      RecoveryReport report,
+      Consumer<String> progress) {
     this.nodes = nodes;
+    this.report = report;
     this.plan = plan;
     this.progress = progress;
   }
@@ -142,12 +150,14 @@ public final class ClusterRecovery implements AutoCloseable {
         }
       }
       RecoveryPlan plan = earlierPlan(nodes, given);
+      RestorePoint point = null;
       if (plan == null) {
         for (StoppedNode node : nodes) {
           survivors.add(node.inventory(request.isVerified(), progress));
         }
         if (request.tiering() != null) {
-          backup = newerOf(backup, request.tiering(), survivors);
+          point = newestPoint(backup, request.tiering(), survivors);
+          backup = newerOf(backup, point);
         }
         long nonce = new SecureRandom().nextLong();
         plan = newPlan(nodes, new RecoveryInput(survivors, backup, request.reason(), nonce));
@@ -156,7 +166,7 @@ public final class ClusterRecovery implements AutoCloseable {
           requireInPlan(node, plan, progress);
         }
       }
-      prepared = new ClusterRecovery(nodes, plan, progress);
+      prepared = new ClusterRecovery(nodes, plan, requireSecurity(request, plan, point), progress);
       return prepared;
     } finally {
       if (prepared == null) {
@@ -165,8 +175,45 @@ public final class ClusterRecovery implements AutoCloseable {
     }
   }
 
+  /// A survivor still has its security settings, and a new directory may not. Returns the report.
+  private static RecoveryReport requireSecurity(
+      Request request, RecoveryPlan plan, @Nullable RestorePoint point) throws RecoveryException {
+    Integer nodeId = request.nodeId();
+    Inventory node = nodeId == null ? null : plan.input().survivor(new NodeId(nodeId));
+    String cause = SecurityRequirement.cause(plan.metadata().state(), point);
+    if (node == null || node.clusterId() != null || cause == null) {
+      return plan.report();
+    }
+    if (!request.isDryRun() && !request.isOpenAllowed()) {
+      Path dataDir = request.dataDirs().getFirst();
+      try {
+        SecurityRequirement.impose(dataDir);
+      } catch (IOException e) {
+        throw new RecoveryException(
+            "cannot write to " + dataDir + ": " + DurableFiles.reason(e), e);
+      }
+    }
+    return plan.report().withWarning(SecurityRequirement.warning(cause, request.isOpenAllowed()));
+  }
+
   /// The newest restore point lists objects that the survivors' metadata may not know.
   private static @Nullable MetadataCopy newerOf(
+      @Nullable MetadataCopy backup, @Nullable RestorePoint point) throws RecoveryException {
+    try {
+      return point == null || (backup != null && backup.index() >= point.index())
+          ? backup
+          : point.copy();
+    } catch (TieringException e) {
+      throw unreadablePoint(e);
+    }
+  }
+
+  private static RecoveryException unreadablePoint(TieringException cause) {
+    return new RecoveryException(
+        "the newest restore point cannot be read: " + cause.getMessage(), cause);
+  }
+
+  private static @Nullable RestorePoint newestPoint(
       @Nullable MetadataCopy backup, ConfiguredStore tiering, List<Inventory> survivors)
       throws RecoveryException {
     String clusterId =
@@ -181,13 +228,10 @@ public final class ClusterRecovery implements AutoCloseable {
     }
     try (ObjectStore store = tiering.settings.openStore()) {
       Catalog catalog = new Catalog(new StoreBucket(store));
-      catalog.requireMarker(clusterId);
-      RestorePoint point = catalog.newest(clusterId);
-      return point == null || (backup != null && backup.index() >= point.index())
-          ? backup
-          : point.copy();
+      catalog.requireUsedBy(clusterId);
+      return catalog.newest(clusterId);
     } catch (TieringException e) {
-      throw new RecoveryException("the newest restore point cannot be read: " + e.getMessage(), e);
+      throw unreadablePoint(e);
     }
   }
 
@@ -263,7 +307,7 @@ public final class ClusterRecovery implements AutoCloseable {
   }
 
   public RecoveryReport report() {
-    return plan.report();
+    return report;
   }
 
   public Stage stage() {

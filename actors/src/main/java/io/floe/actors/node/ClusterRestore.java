@@ -19,48 +19,53 @@ import io.floe.consensus.tiering.TieringException;
 import io.floe.consensus.tiering.TieringRules;
 import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.group.GroupExports;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.RecoveryReport;
 import io.floe.model.metadata.RemoteSegment;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
-import io.floe.model.metadata.TopicRecord;
 import io.floe.storage.StoreException;
 import io.floe.storage.objects.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The restore of a cluster from its object store into one new data directory. It is a recovery
-/// whose backup is a restore point, and whose only survivor holds nothing but the group offsets.
+/// whose backup is a restore point, and whose only survivor holds nothing but the progress of
+/// groups.
 ///
 /// Thread-safety: none; the methods block. Source: `docs/operating/tiered-storage.md`.
 public final class ClusterRestore {
-  private static final int NAMES_MAX = 20;
 
   /// What is restored, and where.
   ///
   /// @param clusterId null if the store has only one cluster
   /// @param point null for the newest
+  /// @param isOpenAllowed whether the node of a secured cluster may start without security
   public record Request(
       ConfiguredStore tiering,
       Path dataDir,
       int nodeId,
       @Nullable String clusterId,
       @Nullable Long point,
-      boolean isDryRun) {}
+      boolean isDryRun,
+      boolean isOpenAllowed) {}
+
+  /// Makes the coordinators' first records from a point's exports. Their formats are Kafka's, which
+  /// only the gateway knows.
+  public interface Groups {
+    /// @param restored the metadata of the new cluster
+    GroupExports adapt(GroupExports saved, MetadataState restored);
+  }
 
   private final Request request;
   private final StoreBucket bucket;
@@ -80,12 +85,13 @@ public final class ClusterRestore {
   /// @param reports makes the files that the directory keeps, by name
   public static RecoveryReport run(
       Request request,
+      Groups groups,
       Function<RecoveryReport, Map<String, byte[]>> reports,
       Consumer<String> progress)
       throws RecoveryException {
     try (ObjectStore store = request.tiering().settings.openStore()) {
       requireNew(request.dataDir());
-      return new ClusterRestore(request, store, progress).restore(reports);
+      return new ClusterRestore(request, store, progress).restore(groups, reports);
     } catch (TieringException | RecoveryRefused e) {
       throw new RecoveryException(String.valueOf(e.getMessage()), e);
     } catch (IOException | StoreException e) {
@@ -107,22 +113,30 @@ public final class ClusterRestore {
     }
   }
 
-  private RecoveryReport restore(Function<RecoveryReport, Map<String, byte[]>> reports)
+  private RecoveryReport restore(
+      Groups groups, Function<RecoveryReport, Map<String, byte[]>> reports)
       throws TieringException, RecoveryException, RecoveryRefused, IOException, StoreException {
-    RestorePoint point = choosePoint(chooseCluster());
+    RestorePoint point =
+        new RestoreSource(catalog, request.tiering().settings.url())
+            .choose(request.clusterId(), request.point());
     progress.accept("checking the objects of restore point " + point.number());
     MetadataCopy backup = audited(point.copy());
+    ReplicaId empty = new ReplicaId(new NodeId(request.nodeId()), new StoreIncarnation(0));
+    RecoveryPlan preview =
+        plan(point, backup, new Inventory(empty, null, null, true, List.of(), List.of()));
+    GroupExports progressOfGroups = groups.adapt(point.groups(), preview.metadata().state());
     if (request.isDryRun()) {
-      ReplicaId store = new ReplicaId(new NodeId(request.nodeId()), new StoreIncarnation(0));
-      return report(
-          point, plan(point, backup, new Inventory(store, null, null, true, List.of(), List.of())));
+      return report(point, preview);
     }
     try (StoppedNode node = StoppedNode.open(request.dataDir(), request.nodeId())) {
       // Until the plan replaces it, this keeps a node from founding an empty cluster here.
       node.begin(new byte[0]);
+      if (!request.isOpenAllowed() && SecurityRequirement.cause(backup.state(), point) != null) {
+        SecurityRequirement.impose(request.dataDir());
+      }
       progress.accept("writing the group offsets");
       try (StoppedStore store = new StoppedStore(StoreConfig.storeIn(request.dataDir()))) {
-        RestoredOffsets.write(store, backup.state(), point);
+        RestoredOffsets.write(store, backup.state(), progressOfGroups, point.takenMillis());
       }
       RecoveryPlan plan = plan(point, backup, node.inventory(false, progress));
       MetadataState restored = plan.metadata().state();
@@ -137,60 +151,6 @@ public final class ClusterRestore {
       throw new RecoveryException(
           e.getMessage() + "; empty " + request.dataDir() + " before you run the command again", e);
     }
-  }
-
-  private String chooseCluster() throws TieringException {
-    SortedSet<String> clusters = catalog.clusters();
-    String wanted = request.clusterId();
-    if (wanted != null && clusters.contains(wanted)) {
-      return wanted;
-    }
-    SortedMap<String, Instant> newest = new TreeMap<>();
-    for (String id : clusters) {
-      RestorePoint point = catalog.newest(id);
-      if (point != null) {
-        newest.put(id, takenAt(point));
-      }
-    }
-    if (wanted == null && newest.size() == 1) {
-      return newest.firstKey();
-    }
-    throw new TieringException(
-        newest.isEmpty()
-            ? request.tiering().settings.url() + " has no restore point"
-            : newest.entrySet().stream()
-                .map(each -> each.getKey() + " (newest point " + each.getValue() + ")")
-                .collect(
-                    Collectors.joining(
-                        ", ",
-                        "choose with --cluster-id among the clusters in "
-                            + request.tiering().settings.url()
-                            + ": ",
-                        "")));
-  }
-
-  private RestorePoint choosePoint(String clusterId) throws TieringException {
-    List<Catalog.Listed> points = catalog.points(clusterId);
-    if (points.isEmpty()) {
-      throw new TieringException("cluster " + clusterId + " has no restore point");
-    }
-    RestorePoint newest = catalog.read(points.getLast());
-    Long wanted = request.point();
-    if (wanted == null) {
-      return newest;
-    }
-    for (Catalog.Listed point : points) {
-      if (point.number() == wanted && newest.retained().contains(wanted)) {
-        return catalog.read(point);
-      }
-    }
-    throw new TieringException(
-        "cluster "
-            + clusterId
-            + " retains the restore points "
-            + newest.retained()
-            + ", not "
-            + wanted);
   }
 
   /// The point's metadata, in which the objects that the store lacks are marked.
@@ -230,36 +190,16 @@ public final class ClusterRestore {
   }
 
   /// The recovery's report, in the terms of a restore.
-  private RecoveryReport report(RestorePoint point, RecoveryPlan plan) {
+  private RecoveryReport report(RestorePoint point, RecoveryPlan plan) throws TieringException {
     RecoveryReport report = plan.report();
     MetadataState state = plan.metadata().state();
-    List<String> warnings = new ArrayList<>();
-    warnings.add(
-        "Records, group offsets, topics, settings, users and ACLs that changed after "
-            + takenAt(point)
-            + " may be lost or as they were before. Transactions that were open then count as aborted, or are whole in some partitions only.");
-    if (!point.behind().isEmpty()) {
-      warnings.add(
-          "These partitions also lack earlier records or group offsets: "
-              + abridged(point.behind())
-              + ".");
+    List<String> warnings =
+        new ArrayList<>(
+            RestoreWarnings.of(point, state, damage, catalog.hasMarker(point.clusterId())));
+    String secured = SecurityRequirement.cause(state, point);
+    if (secured != null) {
+      warnings.add(SecurityRequirement.warning(secured, request.isOpenAllowed()));
     }
-    List<String> untiered =
-        state.topics().stream()
-            .filter(topic -> !topic.isInternal() && !topic.isTiered())
-            .map(TopicRecord::name)
-            .toList();
-    if (!untiered.isEmpty()) {
-      warnings.add("These topics are not tiered, and start empty: " + abridged(untiered) + ".");
-    }
-    if (!damage.isEmpty()) {
-      warnings.add(
-          "These objects are missing or corrupt, so their records cannot be read: "
-              + abridged(damage)
-              + ".");
-    }
-    warnings.add(
-        "Until more nodes join, new records are acknowledged with 1 replica, whatever min.insync.replicas says.");
     return new RecoveryReport(
         report.previousClusterId(),
         report.clusterId(),
@@ -267,7 +207,7 @@ public final class ClusterRestore {
         "restore point %s of %s (retained: %s)"
             .formatted(
                 point.number(),
-                takenAt(point),
+                RestoreSource.takenAt(point),
                 point.retained().stream().map(String::valueOf).collect(Collectors.joining(", "))),
         report.sourceIndex(),
         report.featureLevel(),
@@ -279,15 +219,5 @@ public final class ClusterRestore {
             .toList(),
         List.of(),
         warnings);
-  }
-
-  private static Instant takenAt(RestorePoint point) {
-    return Instant.ofEpochSecond(point.takenMillis() / 1000);
-  }
-
-  private static String abridged(List<String> names) {
-    int more = names.size() - NAMES_MAX;
-    return String.join(", ", names.subList(0, Math.min(names.size(), NAMES_MAX)))
-        + (more > 0 ? " and " + more + " more" : "");
   }
 }

@@ -17,6 +17,8 @@ import io.floe.model.bytes.ByteReader;
 import io.floe.model.bytes.ByteWriter;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.TopicNames;
+import io.floe.model.metadata.TopicRecord;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -37,12 +39,14 @@ import org.jspecify.annotations.Nullable;
 ///   request                                     response
 ///   u8 1, i32 n, n × {partition, i64 offset}    i32 n, n × {partition, i64 high watermark, i64 LSO}
 ///   u8 2, i32 partition of the offsets topic    an OffsetsExport, or nothing
+///   u8 3, i32 partition of the share topic      the same; from feature level 11
 ///
 ///   partition  i64 high, i64 low, i32 index
 /// ```
 final class LeaderRequests implements PartitionLeaders, PeerRpc.Handler {
   private static final int FLUSH = 1;
   private static final int OFFSETS = 2;
+  private static final int SHARE_STATES = 3;
   private static final int PARTITIONS_MAX = 2_000;
   private static final int ITEM_BYTES = 28;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -105,10 +109,14 @@ final class LeaderRequests implements PartitionLeaders, PeerRpc.Handler {
     byte[] response =
         leader == null
             ? new byte[0]
-            : call(leader, new ByteWriter().u8(OFFSETS).i32(partition.index()))
-                .exceptionally(_ -> new byte[0])
-                .join();
+            : call(leader, exportRequest(partition)).exceptionally(_ -> new byte[0]).join();
     return response.length == 0 ? null : response;
+  }
+
+  static ByteWriter exportRequest(PartitionId partition) {
+    return new ByteWriter()
+        .u8(partition.topic().equals(TopicId.SHARE_GROUP_STATE) ? SHARE_STATES : OFFSETS)
+        .i32(partition.index());
   }
 
   @Override
@@ -134,10 +142,23 @@ final class LeaderRequests implements PartitionLeaders, PeerRpc.Handler {
                 type ->
                     type == FLUSH
                         ? CompletableFuture.completedFuture(serveFlush(in))
-                        : node.groups().exportOffsets(in.i32()))
+                        : serveExport(type, in.i32()))
             .whenComplete(
                 (response, _) ->
                     reply.send(ByteBuffer.wrap(response == null ? new byte[0] : response)));
+  }
+
+  private CompletionStage<byte[]> serveExport(int type, int index) {
+    MetadataState state = host.metadata();
+    TopicRecord topic =
+        switch (type) {
+          case OFFSETS -> state.topic(TopicNames.GROUP_OFFSETS);
+          case SHARE_STATES -> state.topic(TopicId.SHARE_GROUP_STATE);
+          default -> null;
+        };
+    return topic == null
+        ? CompletableFuture.completedStage(new byte[0])
+        : node.groups().exportOffsets(new PartitionId(topic.id(), index));
   }
 
   private byte[] serveFlush(ByteReader in) {

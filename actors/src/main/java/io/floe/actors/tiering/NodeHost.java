@@ -32,16 +32,19 @@ final class NodeHost implements TieringHost {
   private final Supplier<MetadataState> metadata;
   private final ActorRef<MetadataProtocol> metadataLog;
   private final Scheduler scheduler;
+  private final boolean isSecured;
   private final SecureRandom random = new SecureRandom();
   private final CountDownLatch stopSignal = new CountDownLatch(1);
 
   NodeHost(
       Supplier<MetadataState> metadata,
       ActorRef<MetadataProtocol> metadataLog,
-      Scheduler scheduler) {
+      Scheduler scheduler,
+      boolean isSecured) {
     this.metadata = metadata;
     this.metadataLog = metadataLog;
     this.scheduler = scheduler;
+    this.isSecured = isSecured;
   }
 
   @Override
@@ -81,6 +84,11 @@ final class NodeHost implements TieringHost {
     } catch (CompletionException | IllegalStateException e) {
       throw new TieringException("the metadata quorum did not answer", false, e);
     }
+  }
+
+  @Override
+  public boolean isSecured() {
+    return isSecured;
   }
 
   @Override

@@ -32,21 +32,26 @@ public final class NodeTiering {
       Supplier<MetadataState> metadata,
       Scheduler scheduler,
       Retention.Rolls rolls,
-      BooleanSupplier isDiskShort) {}
+      BooleanSupplier isDiskShort,
+      boolean isSecured) {}
 
   private final Parts parts;
   private final @Nullable RemoteTier tier;
   private final NodeHost host;
   private final TieringMonitor monitor;
+  private final TieringHealth health;
   private final TieringAdmin admin;
 
   /// @param tier closed by [#stop]
   public NodeTiering(Parts parts, @Nullable RemoteTier tier) {
     this.parts = parts;
     this.tier = tier;
-    host = new NodeHost(parts.metadata(), parts.shared().metadataLog(), parts.scheduler());
+    host =
+        new NodeHost(
+            parts.metadata(), parts.shared().metadataLog(), parts.scheduler(), parts.isSecured());
     monitor = new TieringMonitor(host::isStopped);
-    admin = tier == null ? TieringAdmin.NONE : new NodeTieringAdmin(tier, host, monitor);
+    health = new TieringHealth(tier, host, monitor);
+    admin = tier == null ? TieringAdmin.NONE : new NodeTieringAdmin(tier, host, monitor, health);
   }
 
   public TieringAdmin admin() {
@@ -54,7 +59,6 @@ public final class NodeTiering {
   }
 
   public void start(LogService node) {
-    TieringHealth health = new TieringHealth(tier, host, monitor);
     node.findings().register(health);
     node.metrics().register(health);
     LeaderRequests leaders = new LeaderRequests(parts, node, host);

@@ -2,6 +2,8 @@ package io.floe.actors.tiering;
 
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
+import io.floe.api.admin.ClusterHealth.Finding;
+import io.floe.api.admin.ClusterHealth.Severity;
 import io.floe.api.admin.ObjectVerification;
 import io.floe.api.admin.TieringAdmin;
 import io.floe.api.admin.TieringStatus;
@@ -13,6 +15,7 @@ import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TieringState;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -28,12 +31,14 @@ final class NodeTieringAdmin implements TieringAdmin {
   private final RemoteTier tier;
   private final NodeHost host;
   private final TieringMonitor monitor;
+  private final TieringHealth health;
   private @Nullable ObjectVerifier verifier;
 
-  NodeTieringAdmin(RemoteTier tier, NodeHost host, TieringMonitor monitor) {
+  NodeTieringAdmin(RemoteTier tier, NodeHost host, TieringMonitor monitor, TieringHealth health) {
     this.tier = tier;
     this.host = host;
     this.monitor = monitor;
+    this.health = health;
   }
 
   @Override
@@ -51,17 +56,24 @@ final class NodeTieringAdmin implements TieringAdmin {
     SortedSet<String> pins = new TreeSet<>();
     List<String> behind = List.of();
     String problem = monitor.problem(TieringMonitor.Activity.STORE);
+    boolean isStoreUnread = true;
     try {
       // A store that is known to be down would keep the caller waiting.
       if (problem == null) {
+        if (state.tiering().begunPoint() > 0) {
+          tier.catalog.requireMarker(state.clusterId());
+        }
         pins(state).forEach(pin -> pins.add(pin.holder()));
         TieringState.Point newest = state.tiering().newest();
-        if (newest != null && newest.behind() > 0) {
+        if (newest != null && Catalog.lacks(tier.catalog.points(state.clusterId()), newest)) {
+          problem = "the store lacks the newest restore point, " + newest.number();
+        } else if (newest != null && newest.behind() > 0) {
           behind =
               tier.catalog.read(state.clusterId(), newest).behind().stream()
                   .limit(BEHIND_LISTED_MAX)
                   .toList();
         }
+        isStoreUnread = false;
       }
     } catch (TieringException e) {
       problem = e.getMessage();
@@ -69,7 +81,16 @@ final class NodeTieringAdmin implements TieringAdmin {
     if (problem == null) {
       problem = state.featureLevel().problem(FeatureLevel.TIERING, "tiered storage");
     }
-    return new TieringStatus(tier.settings.url(), problem, List.copyOf(pins), behind);
+    if (problem == null) {
+      problem =
+          health.findings().stream()
+              .filter(finding -> finding.severity() != Severity.INFO)
+              .min(Comparator.comparing(Finding::severity))
+              .map(Finding::what)
+              .orElse(null);
+    }
+    return new TieringStatus(
+        tier.settings.url(), problem, List.copyOf(pins), behind, isStoreUnread);
   }
 
   /// The pins of other clusters on the objects that this one sweeps.
@@ -132,7 +153,9 @@ final class NodeTieringAdmin implements TieringAdmin {
         () -> {
           boolean hasPin =
               pins(host.metadata()).stream().anyMatch(pin -> pin.holder().equals(clusterId));
-          if (!hasPin && !tier.catalog.clusters().contains(clusterId)) {
+          if (!hasPin
+              && !tier.catalog.hasMarker(clusterId)
+              && tier.catalog.points(clusterId).isEmpty()) {
             throw new TieringException("the store has nothing of cluster " + clusterId);
           }
           if (!validateOnly) {

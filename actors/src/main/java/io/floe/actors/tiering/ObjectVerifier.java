@@ -9,10 +9,13 @@ import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.RemoteSegment;
 import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.TieringState;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// One run of `floe tiering verify`, on a thread of its own.
@@ -27,7 +30,13 @@ final class ObjectVerifier implements Runnable, ObjectAudit.Listener {
   private final boolean isDeep;
   private final long startedMillis;
   private final List<ObjectVerification.Damage> damage = new ArrayList<>();
+  private final List<String> otherDamage = new ArrayList<>();
+
+  /// The clusters that wrote the objects.
+  private final Set<String> owners = new TreeSet<>();
+
   private boolean isRunning = true;
+  private int restorePoints;
   private long objects;
   private long bytes;
   private long damaged;
@@ -43,17 +52,29 @@ final class ObjectVerifier implements Runnable, ObjectAudit.Listener {
 
   synchronized ObjectVerification report() {
     return new ObjectVerification(
-        startedMillis, isDeep, isRunning, objects, bytes, damaged, damage, problem);
+        startedMillis,
+        isDeep,
+        isRunning,
+        objects,
+        bytes,
+        damaged + otherDamage.size(),
+        damage,
+        restorePoints,
+        otherDamage,
+        problem);
   }
 
   @Override
   public void run() {
     String failure = null;
     try {
-      for (TieringCommand command :
-          ObjectAudit.run(tier.bucket, host.confirmedMetadata().state(), host::metadata, this)) {
+      MetadataState state = host.confirmedMetadata().state();
+      for (TieringCommand command : ObjectAudit.run(tier.bucket, state, host::metadata, this)) {
         host.commit(command);
       }
+      checkPoints();
+      checkPins(state);
+      tier.catalog.requireMarker(state.clusterId());
     } catch (TieringException e) {
       failure = e.getMessage();
     } catch (RuntimeException e) {
@@ -65,6 +86,45 @@ final class ObjectVerifier implements Runnable, ObjectAudit.Listener {
     }
   }
 
+  private void checkPoints() throws TieringException {
+    MetadataState state = host.confirmedMetadata().state();
+    for (TieringState.Point point : state.tiering().points()) {
+      try {
+        var _ = tier.catalog.read(state.clusterId(), point);
+        synchronized (this) {
+          restorePoints++;
+        }
+      } catch (TieringException e) {
+        if (!e.isDamage()) {
+          throw e;
+        }
+        // Otherwise a sweep has just deleted it.
+        if (host.confirmedMetadata().state().tiering().points().contains(point)) {
+          addOther("restore point " + point.number() + " cannot be used: " + e.getMessage());
+        }
+      }
+    }
+  }
+
+  /// A recovered cluster writes its pins with its first point.
+  private void checkPins(MetadataState state) throws TieringException {
+    TieringState tiering = state.tiering();
+    for (String ancestor : tiering.newest() == null ? Set.<String>of() : tiering.ancestors()) {
+      if (owners.contains(ancestor)
+          && !tiering.retired().contains(ancestor)
+          && !tier.catalog.hasPin(ancestor, state.clusterId())) {
+        addOther(
+            "this cluster's pin on cluster "
+                + ancestor
+                + " is missing, so that cluster's sweeps may delete restored records; if it is dead, retire it");
+      }
+    }
+  }
+
+  private synchronized void addOther(String what) {
+    otherDamage.add(what);
+  }
+
   @Override
   public void present(SegmentRecord segment, RemoteSegment.Uploaded object)
       throws TieringException {
@@ -72,6 +132,7 @@ final class ObjectVerifier implements Runnable, ObjectAudit.Listener {
     if (isDeep || object.isDamaged()) {
       tier.bucket.check(segment, true);
     }
+    owners.add(object.key().clusterId());
     synchronized (this) {
       objects++;
       bytes += object.objectBytes();

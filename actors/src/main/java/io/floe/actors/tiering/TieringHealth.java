@@ -80,6 +80,14 @@ final class TieringHealth implements FindingSource, MetricSource {
               "the newest restore point lacks recent records or group offsets of some partitions",
               "'floe tiering status' names them; look for an upload backlog, a long transaction or a missing leader"));
     }
+    if (state.topics().stream().anyMatch(topic -> topic.isTiered() && !topic.isUploading())) {
+      findings.add(
+          finding(
+              Severity.INFO,
+              "TIERING_PAUSED",
+              "tiered topics have remote.log.copy.disable=true, so no restore point has their newer records",
+              "'floe tiering status' names them; remove the setting to resume the uploads"));
+    }
     return findings;
   }
 
@@ -105,8 +113,7 @@ final class TieringHealth implements FindingSource, MetricSource {
       return;
     }
     tier.store.collect(sink);
-    sink.value(
-        Metric.TIERING_STORE_UP, monitor.problem(TieringMonitor.Activity.STORE) == null ? 1 : 0);
+    sink.value(Metric.TIERING_STORE_UP, monitor.isStoreUp ? 1 : 0);
     sink.value(Metric.TIERING_BACKLOG_SEGMENTS, monitor.backlog);
     sink.value(Metric.TIERING_EVICTED_SEGMENTS_TOTAL, monitor.evictedSegments.doubleValue());
     sink.value(Metric.TIERING_SWEPT_OBJECTS_TOTAL, monitor.sweptObjects.doubleValue());

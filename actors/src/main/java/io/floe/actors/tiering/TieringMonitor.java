@@ -39,6 +39,9 @@ final class TieringMonitor {
   final LongAdder sweptObjects = new LongAdder();
   volatile int backlog;
 
+  /// Whether the last check of the store succeeded; false before the first.
+  volatile boolean isStoreUp;
+
   private final Map<Activity, String> problems = new ConcurrentHashMap<>();
   private final BooleanSupplier isStopped;
 
@@ -71,6 +74,9 @@ final class TieringMonitor {
   void set(Activity activity, @Nullable String problem) {
     if (isStopped.getAsBoolean()) {
       return;
+    }
+    if (activity == Activity.STORE) {
+      isStoreUp = problem == null;
     }
     if (problem == null && problems.remove(activity) != null) {
       LOG.atInfo().log("no longer true: {}", activity.failure);

@@ -1,6 +1,7 @@
 package io.floe.actors.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
@@ -67,7 +68,9 @@ class StoredSecurityTest {
       List<Path> withKey = files.filter(StoredSecurityTest::holdsKey).toList();
       assertThat(withKey).isNotEmpty().allMatch(file -> file.startsWith(data.resolve("metadata")));
     }
-    try (FloeNode node = start(fresh)) {
+    assertThatThrownBy(() -> start(fresh)).hasMessageContaining("has no security settings");
+    try (FloeNode node =
+        FloeNode.start(TestNode.settings(fresh, "floe.security.authorization.mode = enforce"))) {
       assertThat(node.log().log().metadata().security()).isEqualTo(stored);
     }
   }

@@ -81,6 +81,12 @@ public final class RecoverCommand implements Runnable {
   boolean isLossAccepted;
 
   @Option(
+      names = "--allow-open",
+      description =
+          "With --node-id: let the new node start without security although the cluster was secured.")
+  boolean isOpenAllowed;
+
+  @Option(
       names = "--reason",
       paramLabel = "TEXT",
       description = "The reason, which is stored permanently; required to make a plan for use.")
@@ -157,6 +163,7 @@ public final class RecoverCommand implements Runnable {
         plan == null || (!hasPlanInput && planToSave == null && !isUnverified),
         "--plan contains all decisions, so it takes only --data-dir, --accept-loss and --json");
     require(nodeId == null || dataDirs.size() == 1, "--node-id needs exactly one --data-dir");
+    require(!isOpenAllowed || nodeId != null, "--allow-open applies only with --node-id");
     require(nodeId == null || nodeId >= 0, "--node-id " + nodeId + ": a node id is 0 or more");
     require(!isLossAccepted || !dataDirs.isEmpty(), "--accept-loss needs a --data-dir to change");
     require(
@@ -222,7 +229,8 @@ public final class RecoverCommand implements Runnable {
                 ? null
                 : NodeOptions.ofFile(config, dataDirs.isEmpty() ? null : dataDirs.getFirst())
                     .load()
-                    .requireTiering());
+                    .requireTiering(),
+            isOpenAllowed);
     try (ClusterRecovery recovery = ClusterRecovery.prepare(request, terminal::progress)) {
       Stage found = recovery.stage();
       // A dry run's id and reason are those of a plan that is thrown away.

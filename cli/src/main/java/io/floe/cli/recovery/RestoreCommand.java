@@ -9,6 +9,7 @@ import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
+import io.floe.gateway.group.RestoredGroups;
 import io.floe.model.metadata.RecoveryReport;
 import io.floe.server.ServerSettings;
 import java.util.Objects;
@@ -28,7 +29,8 @@ import picocli.CommandLine.Option;
       "It takes the settings of the node that is to be started, and needs only",
       "floe.tiering of them. Without --accept-loss it only reports what would be",
       "kept and lost. The restored cluster has a new id and changes nothing of the",
-      "old one, so it can also run beside it as a drill.",
+      "old one, so it can also run beside it as a drill. If the cluster was",
+      "secured, the node refuses to start without security settings or --secure.",
       "",
       "Examples:",
       "  floe cluster restore --config floe.conf --data-dir data",
@@ -40,7 +42,7 @@ public final class RestoreCommand implements Runnable {
   @Option(
       names = "--cluster-id",
       paramLabel = "ID",
-      description = "The cluster to restore, if the store has several.")
+      description = "The cluster to restore, if the store has several or has lost its marker.")
   @Nullable String clusterId;
 
   @Option(
@@ -51,6 +53,11 @@ public final class RestoreCommand implements Runnable {
 
   @Option(names = "--accept-loss", description = "Restore, and accept the loss.")
   boolean isLossAccepted;
+
+  @Option(
+      names = "--allow-open",
+      description = "Let the node start without security although the cluster was secured.")
+  boolean isOpenAllowed;
 
   @Option(names = "--json", description = "Print one JSON object.")
   boolean isJson;
@@ -68,12 +75,16 @@ public final class RestoreCommand implements Runnable {
             Objects.requireNonNullElse(server.nodeId(), 1),
             clusterId,
             point,
-            !isLossAccepted);
+            !isLossAccepted,
+            isOpenAllowed);
     Terminal terminal = Terminal.standardError();
     try (StandardOutput out = StandardOutput.open()) {
       RecoveryReport report =
           ClusterRestore.run(
-              request, kept -> new ReportWriter(kept, true, true).files(), terminal::progress);
+              request,
+              RestoredGroups::of,
+              kept -> new ReportWriter(kept, true, true).files(),
+              terminal::progress);
       terminal.clearProgress();
       ReportWriter writer = new ReportWriter(report, isLossAccepted, true);
       if (isJson) {

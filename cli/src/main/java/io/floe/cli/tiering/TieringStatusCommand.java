@@ -40,7 +40,18 @@ final class TieringStatusCommand implements Runnable {
     if (status.problem() != null) {
       lines.add("problem     " + status.problem());
     }
-    lines.add("topics      " + status.topics());
+    lines.add(
+        "topics      "
+            + status.topics()
+            + (status.untieredTopics() == 0
+                ? ""
+                : ", and %s untiered, whose records are in no restore point"
+                    .formatted(status.untieredTopics())));
+    List<String> paused = status.paused();
+    if (paused != null && !paused.isEmpty()) {
+      lines.add(
+          "paused      " + String.join(", ", paused) + " (newer records are in no restore point)");
+    }
     lines.add(
         "uploaded    %s, %s, of which %s only there"
             .formatted(
@@ -49,9 +60,11 @@ final class TieringStatusCommand implements Runnable {
                 Sizes.describe(status.evictedBytes())));
     lines.add("backlog     " + Nouns.counted(status.backlogSegments(), "segment"));
     lines.add(
-        "last sweep  " + (status.lastSweepAt() == null ? "none" : time(status.lastSweepAt())));
+        "last sweep  "
+            + (status.lastSweepAt() == null ? "none" : "began " + time(status.lastSweepAt())));
+    String noPins = status.storeUnread() ? "unknown" : "none";
     lines.add(
-        "pinned by   " + (status.pins().isEmpty() ? "none" : String.join(", ", status.pins())));
+        "pinned by   " + (status.pins().isEmpty() ? noPins : String.join(", ", status.pins())));
     addIfAny(lines, "ancestors   ", status.ancestors());
     addIfAny(lines, "retired     ", status.retired());
     addIfAny(lines, "behind      ", status.behind());
@@ -59,6 +72,9 @@ final class TieringStatusCommand implements Runnable {
     if (status.points().isEmpty()) {
       lines.add("there is no restore point yet");
       return lines;
+    }
+    if (status.storeUnread()) {
+      lines.add("these points were written, but the store could not be asked whether it has them:");
     }
     TextTable table = new TextTable("restore point", "taken", "size", "partitions behind");
     for (TieringOverview.Point point : status.points()) {

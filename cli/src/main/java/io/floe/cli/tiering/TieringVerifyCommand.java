@@ -16,7 +16,8 @@ import picocli.CommandLine.Option;
 /// `floe tiering verify`.
 @Command(
     name = "verify",
-    description = "Check that the object store has every object that the cluster needs.",
+    description =
+        "Check that the object store has the object of every uploaded segment, and every retained restore point.",
     footer = {
       "",
       "A damaged object is uploaded again if its segment still has replicas.",
@@ -67,6 +68,8 @@ final class TieringVerifyCommand implements Runnable {
                   damage.problem(),
                   damage.repairable() ? "it is uploaded again" : "no replica is left"));
     }
+    lines.addAll(result.otherDamage());
+    lines.add("read " + Nouns.counted(result.restorePoints(), "restore point"));
     lines.add(
         "%s %s (%s), %s damaged"
             .formatted(

@@ -5,11 +5,7 @@ import static io.floe.cli.tiering.TieredNode.numbers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.ClusterRecovery;
-import io.floe.actors.node.ClusterRestore;
-import io.floe.actors.node.ConfiguredStore;
-import io.floe.actors.node.NodeConfig;
 import io.floe.actors.node.RecoveryException;
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
@@ -17,6 +13,7 @@ import io.floe.api.admin.TieringAdmin;
 import io.floe.model.FileTrees;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.RecoveryReport;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -33,16 +30,9 @@ final class RestoreTest {
 
   @TempDir Path store;
 
-  private ConfiguredStore tiering() {
-    return ConfiguredStore.of(NodeConfig.of(ConfigFactory.parseString(TieredNode.settings(store))));
-  }
-
   private RecoveryReport restore(TieredNode into, String clusterId, boolean isDryRun)
       throws RecoveryException {
-    return ClusterRestore.run(
-        new ClusterRestore.Request(tiering(), into.dataDir(1), 1, clusterId, null, isDryRun),
-        _ -> Map.of(),
-        _ -> {});
+    return TieredNode.restore(store, into.dataDir(1), clusterId, isDryRun, false);
   }
 
   private static TieringAdmin adminOf(TieredNode node) {
@@ -120,6 +110,12 @@ final class RestoreTest {
       try (TieredNode third = new TieredNode(store)) {
         assertThatThrownBy(() -> restore(third, null, true))
             .hasMessageContainingAll("--cluster-id", originalId, drillId);
+        Path marker = store.resolve("clusters").resolve(drillId);
+        Path moved = Files.move(marker, store.resolve("moved"));
+        assertThatThrownBy(() -> restore(third, null, true))
+            .as("the original is not taken for the only cluster")
+            .hasMessageContainingAll("--cluster-id", originalId, drillId);
+        Files.move(moved, marker);
       }
       // Spares the wait until the drill counts as dead.
       FileTrees.delete(store.resolve(drillId).resolve("points"));
@@ -152,7 +148,8 @@ final class RestoreTest {
                   "lost",
                   true,
                   false,
-                  tiering()),
+                  TieredNode.tiering(store),
+                  false),
               _ -> {})) {
         recovery.apply(Map.of());
       }
@@ -167,6 +164,9 @@ final class RestoreTest {
                   .resolve("pins")
                   .resolve(node.metadata().clusterId()))
           .exists();
+      FileTrees.delete(
+          store.resolve(node.metadata().tiering().ancestors().first()).resolve("pins"));
+      assertThat(node.verify(false).otherDamage()).singleElement().asString().contains("pin");
     }
   }
 }

@@ -3,15 +3,22 @@ package io.floe.cli.tiering;
 import static com.typesafe.config.ConfigFactory.parseString;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.node.ClusterRestore;
+import io.floe.actors.node.ConfiguredStore;
+import io.floe.actors.node.NodeConfig;
+import io.floe.actors.node.RecoveryException;
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.ObjectVerification;
 import io.floe.api.admin.TieringAdmin;
+import io.floe.api.admin.TieringStatus;
+import io.floe.gateway.group.RestoredGroups;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.PartitionTiers;
+import io.floe.model.metadata.RecoveryReport;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.testcluster.InProcessCluster;
 import java.io.IOException;
@@ -76,6 +83,25 @@ final class TieredNode extends InProcessCluster {
         floe.tiering { url = "file://%s", interval = 1s, points-kept = 2, sweep-interval = 1s }
         """
         .formatted(store);
+  }
+
+  static ConfiguredStore tiering(Path store) {
+    return ConfiguredStore.of(NodeConfig.of(parseString(settings(store))));
+  }
+
+  static RecoveryReport restore(
+      Path store, Path dataDir, String clusterId, boolean isDryRun, boolean isOpenAllowed)
+      throws RecoveryException {
+    return ClusterRestore.run(
+        new ClusterRestore.Request(
+            tiering(store), dataDir, 1, clusterId, null, isDryRun, isOpenAllowed),
+        RestoredGroups::of,
+        _ -> Map.of(),
+        _ -> {});
+  }
+
+  TieringStatus status() {
+    return node(1).admin().tiering().status(Caller.NODE).toCompletableFuture().join();
   }
 
   static void eventually(String what, Callable<Boolean> condition) {

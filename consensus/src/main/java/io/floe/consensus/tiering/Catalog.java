@@ -45,20 +45,50 @@ public record Catalog(Bucket bucket) {
     bucket.put(ObjectKey.marker(clusterId), (clusterId + "\n").getBytes(StandardCharsets.US_ASCII));
   }
 
-  /// Fails unless this is the bucket that the cluster has used before.
-  public void requireMarker(String clusterId) throws TieringException {
+  public boolean hasMarker(String clusterId) throws TieringException {
     try {
       bucket.get(ObjectKey.marker(clusterId), 1);
+      return true;
     } catch (TieringException e) {
-      throw e.isDamage()
-          ? new TieringException(
-              "the store lacks this cluster's object "
-                  + ObjectKey.marker(clusterId)
-                  + ", so it is the wrong bucket or prefix, or a volume that is not mounted")
-          : e;
+      if (e.isDamage()) {
+        return false;
+      }
+      throw e;
     }
   }
 
+  /// Fails unless this is the bucket that the cluster has used before, and it still has the marker.
+  ///
+  /// A lost marker is not replaced. It is the oldest object, so whatever deleted it is likely to
+  /// delete segments next, and nothing may be evicted until an operator has looked.
+  public void requireMarker(String clusterId) throws TieringException {
+    if (!hasMarker(clusterId)) {
+      requirePoints(clusterId);
+      throw new TieringException(
+          "the store has the cluster's restore points but not its marker object "
+              + ObjectKey.marker(clusterId)
+              + ", so something has deleted that, such as a rule that expires objects. Remove the cause, put the marker back with any text in it, and run 'floe tiering verify'");
+    }
+  }
+
+  /// Fails unless this is the bucket that the cluster has used before. A restore point proves that
+  /// as well as the marker.
+  public void requireUsedBy(String clusterId) throws TieringException {
+    if (!hasMarker(clusterId)) {
+      requirePoints(clusterId);
+    }
+  }
+
+  private void requirePoints(String clusterId) throws TieringException {
+    if (points(clusterId).isEmpty()) {
+      throw new TieringException(
+          "the store has neither the cluster's marker object "
+              + ObjectKey.marker(clusterId)
+              + " nor its restore points, so it is another bucket or prefix than before, or a volume that is not mounted. To move to this store, copy the previous one into it; if no segment is evicted, it is enough to create the marker with any text in it");
+    }
+  }
+
+  /// The ids that have a marker.
   public SortedSet<String> clusters() throws TieringException {
     SortedSet<String> ids = new TreeSet<>();
     bucket.list(ObjectKey.MARKERS, (key, _) -> ids.add(name(key)));
@@ -98,6 +128,12 @@ public record Catalog(Bucket bucket) {
         bucket, pointKey(clusterId, point.number(), point.token()), point.sizeBytes());
   }
 
+  /// Whether a listing that was made after a point's commit shows that the store has lost it. A
+  /// sweep deletes a point only when there is a later one.
+  public static boolean lacks(List<Listed> points, TieringState.Point committed) {
+    return points.isEmpty() || points.getLast().number() < committed.number();
+  }
+
   /// Null if the cluster has none.
   public @Nullable RestorePoint newest(String clusterId) throws TieringException {
     List<Listed> points = points(clusterId);
@@ -112,6 +148,10 @@ public record Catalog(Bucket bucket) {
     return pins;
   }
 
+  public boolean hasPin(String clusterId, String holder) throws TieringException {
+    return pins(clusterId).stream().anyMatch(pin -> pin.holder().equals(holder));
+  }
+
   void pin(String clusterId, String holder, byte[] point) throws TieringException {
     bucket.put(pinKey(clusterId, holder), point);
   }
@@ -123,7 +163,7 @@ public record Catalog(Bucket bucket) {
   public void pinForRestore(
       RestorePoint point, Collection<String> ancestors, String holder, TieringRules rules)
       throws TieringException {
-    byte[] encoded = point.encode();
+    byte[] encoded = point.encodePin();
     for (String ancestor : ancestors) {
       pin(ancestor, holder, encoded);
     }

@@ -30,6 +30,16 @@ public final class ObjectAudit {
     void damaged(SegmentRecord entry, String problem);
   }
 
+  /// Checks no contents, and ignores the results.
+  static final Listener LISTING_ONLY =
+      new Listener() {
+        @Override
+        public void present(SegmentRecord segment, RemoteSegment.Uploaded object) {}
+
+        @Override
+        public void damaged(SegmentRecord entry, String problem) {}
+      };
+
   private record Damage(SegmentRecord entry, String problem) {}
 
   private final Bucket bucket;
@@ -64,7 +74,7 @@ public final class ObjectAudit {
               ObjectKey.parse(text).ifPresent(key -> audit.listed.add(key.nonce() + sizeBytes)));
     }
     // An empty listing of the wrong store proves nothing.
-    catalog.requireMarker(state.clusterId());
+    catalog.requireUsedBy(state.clusterId());
     for (TopicRecord topic : state.topics()) {
       for (PartitionRecord partition : topic.partitions()) {
         for (SegmentRecord entry : partition.chain()) {

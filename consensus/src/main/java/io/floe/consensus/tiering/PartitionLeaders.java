@@ -15,7 +15,8 @@ public interface PartitionLeaders {
   /// @param sealBelow for each partition an offset; its open segment is rolled if it begins below
   Map<PartitionId, Ends> flush(SortedMap<PartitionId, Long> sealBelow);
 
-  /// The committed offsets in a partition of the offsets topic, or null.
+  /// The `OffsetsExport` of a partition of the offsets topic or of the share groups' topic, or
+  /// null.
   byte @Nullable [] groupOffsets(PartitionId partition);
 
   /// Waits for [PointFlush#POLL_MILLIS]. Fails if the node is stopping.

@@ -1,9 +1,12 @@
 package io.floe.consensus.tiering;
 
 import io.floe.model.PartitionId;
+import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.PartitionTiers;
+import io.floe.model.metadata.RemoteSegment;
+import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
 import java.util.Map;
 import java.util.Objects;
@@ -43,6 +46,10 @@ public final class PointFlush {
 
   private final SortedMap<PartitionId, Progress> left = new TreeMap<>();
   private final Set<PartitionId> incomplete = new TreeSet<>();
+
+  /// The topics that did not upload at some time during the flush.
+  private final Set<TopicId> notUploading = new TreeSet<>();
+
   private final TieringRules rules;
   private final long rollsPerPoll;
   private long polls;
@@ -59,6 +66,8 @@ public final class PointFlush {
                     left.put(
                         new PartitionId(topic.id(), each.index()),
                         new Progress(each.last().baseOffset())));
+      } else {
+        notUploading.add(topic.id());
       }
     }
     // Each roll is an entry of the metadata log, so they are spread over half of the window.
@@ -74,6 +83,12 @@ public final class PointFlush {
   /// Asks the leaders once, and returns whether all partitions are done.
   boolean poll(TieringHost host, PartitionLeaders leaders) {
     MetadataState state = host.metadata();
+    for (PartitionId id : left.keySet()) {
+      TopicRecord topic = state.topic(id.topic());
+      if (topic != null && !topic.isUploading()) {
+        notUploading.add(topic.id());
+      }
+    }
     left.entrySet().removeIf(each -> isDone(state, each.getKey(), each.getValue()));
     SortedMap<PartitionId, Long> requests = new TreeMap<>();
     long rolls = ++polls * rollsPerPoll;
@@ -126,10 +141,26 @@ public final class PointFlush {
                 >= progress.target);
   }
 
-  /// The partitions that may lack something.
-  SortedSet<PartitionId> behind() {
+  /// The partitions that may lack something in a point with this metadata. A topic that does not
+  /// upload there is left out, because the metadata itself says so.
+  SortedSet<PartitionId> behind(MetadataState saved) {
     SortedSet<PartitionId> behind = new TreeSet<>(incomplete);
     behind.addAll(left.keySet());
+    for (TopicRecord topic : saved.topics()) {
+      if (topic.isUploading()) {
+        for (PartitionRecord partition : topic.partitions()) {
+          if (notUploading.contains(topic.id())
+              || partition.chain().stream().anyMatch(PointFlush::awaitsNewObject)) {
+            behind.add(new PartitionId(topic.id(), partition.index()));
+          }
+        }
+      }
+    }
     return behind;
+  }
+
+  private static boolean awaitsNewObject(SegmentRecord segment) {
+    RemoteSegment remote = segment.remote();
+    return remote != null && remote.isDamaged() && !segment.isEvicted();
   }
 }

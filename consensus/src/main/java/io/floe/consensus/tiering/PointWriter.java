@@ -3,23 +3,20 @@ package io.floe.consensus.tiering;
 import io.floe.consensus.metadata.core.TieringCommand;
 import io.floe.consensus.recovery.MetadataCopy;
 import io.floe.model.PartitionId;
+import io.floe.model.group.GroupExports;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TieringState;
-import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Writes one restore point: it exports the group offsets, flushes the tiered partitions, and puts
-/// a snapshot of the metadata. Any node may do so; the point that began last wins.
+/// Writes one restore point: it exports the progress of the groups, flushes the tiered partitions,
+/// and puts a snapshot of the metadata. Any node may do so; the point that began last wins.
 ///
 /// Thread-safety: none.
 public final class PointWriter {
@@ -70,47 +67,54 @@ public final class PointWriter {
     String clusterId = host.metadata().clusterId();
     if (host.metadata().tiering().begunPoint() == 0
         && host.confirmedMetadata().state().tiering().begunPoint() == 0) {
+      requireAncestor(host.metadata());
       catalog.mark(clusterId);
     }
     catalog.requireMarker(clusterId);
-    long number = requireNoClone(clusterId).begunPoint() + 1;
+    TieringState.Point previous = host.metadata().tiering().newest();
+    List<Catalog.Listed> listed = catalog.points(clusterId);
+    long number = requireNoClone(listed).begunPoint() + 1;
+    if (previous != null && Catalog.lacks(listed, previous)) {
+      markMissingObjects();
+    }
     long takenMillis = host.nowMillis();
     host.commit(new TieringCommand.BeginPoint(number, host.random()));
     TieringState begun = host.metadata().tiering();
 
     SortedSet<PartitionId> behind = new TreeSet<>();
-    SortedMap<Integer, byte[]> offsets = new TreeMap<>();
-    if (rules.exportsOffsetsFirst()) {
-      offsets = exportOffsets(behind);
-    }
-    behind.addAll(flush(number));
-    if (!rules.exportsOffsetsFirst()) {
-      offsets = exportOffsets(behind);
+    boolean isExtended = host.metadata().featureLevel().isAtLeast(FeatureLevel.RELEASE_0_4);
+    GroupsExport export = new GroupsExport(catalog, host, leaders);
+    GroupExports groups = rules.exportsOffsetsFirst() ? export.run(isExtended, behind) : null;
+    PointFlush flush = flush(number);
+    if (groups == null) {
+      groups = export.run(isExtended, behind);
     }
 
     MetadataCopy copy = host.confirmedMetadata();
     requireLatest(copy.state(), number);
+    behind.addAll(flush.behind(copy.state()));
     List<TieringState.Point> retained = new ArrayList<>(begun.retainedBeside(settings.kept()));
     List<Long> numbers =
         Stream.concat(retained.stream().map(TieringState.Point::number), Stream.of(number))
             .toList();
     List<String> names = names(copy.state(), behind);
-    byte[] encoded =
+    RestorePoint contents =
         new RestorePoint(
-                clusterId,
-                number,
-                takenMillis,
-                settings.intervalMillis(),
-                numbers,
-                names,
-                offsets,
-                copy.index(),
-                copy.term(),
-                copy.encodeState())
-            .encode();
-    pinAncestors(copy.state(), encoded);
+            clusterId,
+            number,
+            takenMillis,
+            settings.intervalMillis(),
+            numbers,
+            names,
+            groups.offsets(),
+            copy.index(),
+            copy.term(),
+            copy.encodeState(),
+            isExtended ? new RestorePoint.Extension(groups.shareStates(), host.isSecured()) : null);
+    byte[] encoded = contents.encode();
+    pinAncestors(copy.state(), contents);
     catalog.bucket().put(Catalog.pointKey(clusterId, number, begun.token()), encoded);
-    requireNoClone(clusterId);
+    requireNoClone(catalog.points(clusterId));
     TieringState.Point point =
         new TieringState.Point(number, begun.token(), takenMillis, encoded.length, names.size());
     host.commit(new TieringCommand.CommitPoint(point, copy.state().version(), settings.kept()));
@@ -118,9 +122,42 @@ public final class PointWriter {
     return retained;
   }
 
+  /// A restored cluster that adopted another store would list objects that are not there.
+  private void requireAncestor(MetadataState state) throws TieringException {
+    if (state.topics().stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .flatMap(partition -> partition.chain().stream())
+        .allMatch(segment -> segment.remote() == null)) {
+      return;
+    }
+    for (String ancestor : state.tiering().ancestors()) {
+      if (catalog.hasMarker(ancestor)
+          || !catalog.points(ancestor).isEmpty()
+          || catalog.hasPin(ancestor, state.clusterId())) {
+        return;
+      }
+    }
+    throw new TieringException(
+        "the store has nothing of the clusters that this one was restored or recovered from ("
+            + String.join(", ", state.tiering().ancestors())
+            + "), so it is another bucket or prefix, or a volume that is not mounted. To move to this store, copy the previous one into it");
+  }
+
+  /// A store without the last point is a new one, or has lost objects. The segments whose objects
+  /// it lacks are uploaded again, and their partitions are behind until then.
+  private void markMissingObjects() throws TieringException {
+    MetadataState state = host.confirmedMetadata().state();
+    for (TieringCommand command :
+        ObjectAudit.run(catalog.bucket(), state, host::metadata, ObjectAudit.LISTING_ONLY)) {
+      // A listing does not show that a corrupt object has been repaired.
+      if (command instanceof TieringCommand.MarkObjects(var _, boolean isDamaged) && isDamaged) {
+        host.commit(command);
+      }
+    }
+  }
+
   /// A copy of this cluster's disks has its id, and each would sweep the other's objects.
-  private TieringState requireNoClone(String clusterId) throws TieringException {
-    List<Catalog.Listed> points = catalog.points(clusterId);
+  private TieringState requireNoClone(List<Catalog.Listed> points) throws TieringException {
     TieringState state = host.confirmedMetadata().state().tiering();
     TieringState.Point newest = state.newest();
     for (Catalog.Listed point : points) {
@@ -145,41 +182,7 @@ public final class PointWriter {
     }
   }
 
-  /// A partition whose coordinator does not answer keeps the offsets of the previous point.
-  private SortedMap<Integer, byte[]> exportOffsets(Set<PartitionId> behind)
-      throws TieringException {
-    NavigableMap<Integer, byte[]> offsets = new TreeMap<>();
-    MetadataState state = host.metadata();
-    TopicRecord topic = state.topic(TopicNames.GROUP_OFFSETS);
-    if (topic == null) {
-      return offsets;
-    }
-    List<PartitionId> left = new ArrayList<>();
-    topic.partitions().forEach(each -> left.add(new PartitionId(topic.id(), each.index())));
-    long beganMillis = host.nowMillis();
-    long windowMillis = PointFlush.windowMillis(0);
-    while (!left.isEmpty() && !hasPassed(windowMillis, beganMillis, host.nowMillis())) {
-      for (PartitionId id : List.copyOf(left)) {
-        byte[] exported = leaders.groupOffsets(id);
-        if (exported != null) {
-          offsets.put(id.index(), exported);
-          left.remove(id);
-        }
-      }
-      if (!left.isEmpty()) {
-        leaders.pause();
-      }
-    }
-    TieringState.Point previous = state.tiering().newest();
-    if (!left.isEmpty() && previous != null) {
-      Map<Integer, byte[]> earlier = catalog.read(state.clusterId(), previous).offsets();
-      earlier.forEach(offsets::putIfAbsent);
-    }
-    behind.addAll(left);
-    return offsets;
-  }
-
-  private SortedSet<PartitionId> flush(long number) throws TieringException {
+  private PointFlush flush(long number) throws TieringException {
     PointFlush flush =
         new PointFlush(host.confirmedMetadata().state(), settings.intervalMillis(), rules);
     long beganMillis = host.nowMillis();
@@ -191,7 +194,7 @@ public final class PointWriter {
       }
       leaders.pause();
     }
-    return flush.behind();
+    return flush;
   }
 
   private static List<String> names(MetadataState state, Set<PartitionId> partitions) {
@@ -207,14 +210,13 @@ public final class PointWriter {
 
   /// A recovered cluster has no pins yet. A pin is never replaced: a restore relies on it until it
   /// has written its own.
-  private void pinAncestors(MetadataState state, byte[] point) throws TieringException {
+  private void pinAncestors(MetadataState state, RestorePoint point) throws TieringException {
     if (state.tiering().newest() != null) {
       return;
     }
     for (String ancestor : state.tiering().ancestors()) {
-      if (catalog.pins(ancestor).stream()
-          .noneMatch(pin -> pin.holder().equals(state.clusterId()))) {
-        catalog.pin(ancestor, state.clusterId(), point);
+      if (!catalog.hasPin(ancestor, state.clusterId())) {
+        catalog.pin(ancestor, state.clusterId(), point.encodePin());
       }
     }
   }

@@ -15,6 +15,9 @@ public interface TieringHost {
   /// Returns when this node has applied the command. Fails if it was refused.
   void commit(TieringCommand command) throws TieringException;
 
+  /// Whether this node requires logins or enforces ACLs.
+  boolean isSecured();
+
   /// Since 1970.
   long nowMillis();
 

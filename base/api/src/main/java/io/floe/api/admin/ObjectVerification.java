@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 /// @param startedAt milliseconds since 1970
 /// @param objects checked so far
 /// @param bytes of the intact ones
-/// @param damage the first of the `damaged` objects
+/// @param damage the first of the `damaged` objects of segments
+/// @param restorePoints how many retained points were read
+/// @param otherDamage missing or corrupt restore points and pins, which count as `damaged` too
 /// @param problem why the run could not finish
 public record ObjectVerification(
     long startedAt,
@@ -18,9 +20,13 @@ public record ObjectVerification(
     long bytes,
     long damaged,
     List<Damage> damage,
+    int restorePoints,
+    List<String> otherDamage,
     @Nullable String problem) {
   public ObjectVerification {
     damage = List.copyOf(damage);
+    // A node of 0.3.0 does not send it.
+    otherDamage = otherDamage == null ? List.of() : List.copyOf(otherDamage);
   }
 
   /// One missing or corrupt object.

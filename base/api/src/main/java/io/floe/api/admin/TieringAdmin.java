@@ -20,8 +20,8 @@ public interface TieringAdmin {
   /// What the metadata does not say about the store.
   CompletionStage<TieringStatus> status(Caller caller);
 
-  /// Starts to check that every object that the metadata lists is in the store, unless this node is
-  /// doing so. A damaged object is uploaded again if its segment has replicas.
+  /// Starts to check that every object and restore point that the metadata lists is in the store,
+  /// unless this node is doing so. A damaged object is uploaded again if its segment has replicas.
   ///
   /// @param isDeep whether to download and verify the objects
   CompletionStage<AdminResult> startVerification(
@@ -55,7 +55,7 @@ public interface TieringAdmin {
     @Override
     public CompletionStage<TieringStatus> status(Caller caller) {
       return CompletableFuture.completedStage(
-          new TieringStatus(null, NOT_CONFIGURED, List.of(), List.of()));
+          new TieringStatus(null, NOT_CONFIGURED, List.of(), List.of(), true));
     }
 
     @Override

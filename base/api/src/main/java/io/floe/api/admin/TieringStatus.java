@@ -6,11 +6,16 @@ import org.jspecify.annotations.Nullable;
 /// The object store as one node sees it.
 ///
 /// @param url null if the node has none
-/// @param problem why the node cannot tier
+/// @param problem why the node cannot tier, or the worst of its findings about tiering
 /// @param pins the ids of the clusters for which objects are kept
 /// @param behind the first of the partitions whose recent records the newest restore point lacks
+/// @param isStoreUnread whether `pins` and `behind` are unknown
 public record TieringStatus(
-    @Nullable String url, @Nullable String problem, List<String> pins, List<String> behind) {
+    @Nullable String url,
+    @Nullable String problem,
+    List<String> pins,
+    List<String> behind,
+    boolean isStoreUnread) {
   public TieringStatus {
     pins = List.copyOf(pins);
     behind = List.copyOf(behind);

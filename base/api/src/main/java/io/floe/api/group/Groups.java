@@ -1,6 +1,7 @@
 package io.floe.api.group;
 
 import io.floe.api.Caller;
+import io.floe.model.PartitionId;
 import io.floe.model.transaction.ProducerIdentity;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -76,9 +77,10 @@ public interface Groups {
   /// at once and joins anew with epoch 0. What it had not committed may be read again by others.
   CompletionStage<Membership> heartbeat(Caller caller, GroupHeartbeat heartbeat);
 
-  /// The committed offsets in a partition of the offsets topic, as an `OffsetsExport`. Fails unless
-  /// this process is its coordinator. Only the node itself calls this, for a restore point.
-  default CompletionStage<byte[]> exportOffsets(int partition) {
+  /// The committed offsets in a partition of the offsets topic, or the states in one of the share
+  /// groups' topic, as an `OffsetsExport`. Fails unless this process is its coordinator. Only the
+  /// node itself calls this, for a restore point.
+  default CompletionStage<byte[]> exportOffsets(PartitionId partition) {
     return NoGroups.refused();
   }
 

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
-/// The committed offsets of one partition of the offsets topic, as a restore point keeps them: the
-/// keys and values of the records that set them.
+/// The committed offsets of one partition of the offsets topic, or the states in one partition of
+/// the share groups' topic, as a restore point keeps them: the keys and values of the records that
+/// set them.
 ///
 /// ```
 /// deflated  i32 n, n × {i32 length, key, i32 length, value}

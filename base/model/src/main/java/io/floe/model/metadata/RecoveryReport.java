@@ -3,6 +3,7 @@ package io.floe.model.metadata;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,24 @@ public record RecoveryReport(
     partitions = List.copyOf(partitions);
     quarantined = List.copyOf(quarantined);
     warnings = List.copyOf(warnings);
+  }
+
+  public RecoveryReport withWarning(String warning) {
+    List<String> all = new ArrayList<>(warnings);
+    all.add(warning);
+    return new RecoveryReport(
+        previousClusterId,
+        clusterId,
+        reason,
+        source,
+        sourceIndex,
+        featureLevel,
+        voter,
+        survivors,
+        lostNodes,
+        partitions,
+        quarantined,
+        all);
   }
 
   /// One partition of the recovered cluster.

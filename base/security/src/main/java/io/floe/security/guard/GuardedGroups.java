@@ -16,6 +16,7 @@ import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
 import io.floe.api.group.ShareGroups;
 import io.floe.api.security.AccessDeniedException;
+import io.floe.model.PartitionId;
 import io.floe.model.security.Resource;
 import io.floe.model.security.ResourceType;
 import io.floe.model.transaction.ProducerIdentity;
@@ -122,7 +123,7 @@ public final class GuardedGroups implements Groups {
   }
 
   @Override
-  public CompletionStage<byte[]> exportOffsets(int partition) {
+  public CompletionStage<byte[]> exportOffsets(PartitionId partition) {
     return CompletableFuture.failedStage(
         new AccessDeniedException(
             ResourceType.CLUSTER, "only the node itself exports group offsets"));

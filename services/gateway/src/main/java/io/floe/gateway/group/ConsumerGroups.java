@@ -10,6 +10,7 @@ import io.floe.gateway.share.SharePartitions;
 import io.floe.gateway.walrus.GroupCursorStore;
 import io.floe.gateway.walrus.WriterSide;
 import io.floe.model.PartitionId;
+import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
@@ -299,8 +300,15 @@ public final class ConsumerGroups implements AutoCloseable {
     return offsets.elected(partition);
   }
 
-  CompletionStage<byte[]> exportOffsets(int partition) {
-    return offsets.export(partition);
+  CompletionStage<byte[]> exportOffsets(PartitionId partition) {
+    if (!partition.topic().equals(TopicId.SHARE_GROUP_STATE)) {
+      return offsets.export(
+          partition.index(), values -> ExportedOffsets.of(values, System.currentTimeMillis()));
+    }
+    ShareStateCoordinator coordinator = shareCoordinator;
+    return coordinator == null
+        ? CompletableFuture.failedStage(Errors.NOT_COORDINATOR.exception())
+        : coordinator.export(partition.index());
   }
 
   /// The node to ask about a group, or null while there is none: the topic does not exist, or its

@@ -9,7 +9,8 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 
-/// Selects what a restore point keeps of the offsets topic: the offsets, and no members.
+/// Selects what a restore point keeps of the coordinators' topics: offsets and the states of share
+/// partitions, and no members.
 final class ExportedOffsets {
   /// The highest of the record types of an offset commit, 0 and 1.
   private static final short COMMIT_TYPE_MAX = 1;
@@ -33,5 +34,14 @@ final class ExportedOffsets {
       }
     }
     return OffsetsExport.encode(commits);
+  }
+
+  /// Every record of the share groups' topic is a whole state. The groups themselves are not
+  /// exported: [RestoredGroups] derives them from their states.
+  static byte[] ofShareStates(List<LatestValues.Entry> values) {
+    return OffsetsExport.encode(
+        values.stream()
+            .map(entry -> new OffsetsExport.Commit(entry.key(), entry.value()))
+            .toList());
   }
 }

@@ -80,7 +80,7 @@ final class NodeGroups implements Groups {
   }
 
   @Override
-  public CompletionStage<byte[]> exportOffsets(int partition) {
+  public CompletionStage<byte[]> exportOffsets(PartitionId partition) {
     return groups.exportOffsets(partition);
   }
 

@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.protocol.Errors;
@@ -122,7 +123,8 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
   }
 
   /// See [Groups#exportOffsets].
-  CompletionStage<byte[]> export(int partition) {
+  CompletionStage<byte[]> export(
+      int partition, Function<List<LatestValues.Entry>, byte[]> encoder) {
     Elected as = elected.get(partition);
     CoordinatorLeadership leadership = leaderships.get(partition);
     List<LatestValues.Entry> values = leadership == null ? null : leadership.committedValues();
@@ -140,7 +142,7 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
               if (!isLeader) {
                 throw notHere;
               }
-              return ExportedOffsets.of(values, System.currentTimeMillis());
+              return encoder.apply(values);
             },
             loaders);
   }

@@ -224,6 +224,11 @@ final class ShareStateCoordinator implements AutoCloseable {
         () -> service.readStateSummary(context(ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY), request));
   }
 
+  /// The states in a partition of the topic, for a restore point.
+  CompletionStage<byte[]> export(int partition) {
+    return states.export(partition, ExportedOffsets::ofShareStates);
+  }
+
   private boolean isElected(String groupId, Uuid topicId, int partition) {
     return elected(groupId, topicId, partition) != null;
   }

@@ -54,12 +54,14 @@ final class OneNodeMetadata implements TieringHost {
   private Observer observer = (_, _, _) -> {};
 
   OneNodeMetadata(long seed, LongSupplier clockMillis, TieringBug bug) {
+    this(seed, clockMillis, bug, FeatureLevel.HIGHEST);
+  }
+
+  OneNodeMetadata(long seed, LongSupplier clockMillis, TieringBug bug, FeatureLevel level) {
     this.clockMillis = clockMillis;
     this.bug = bug;
     random = new Random(seed);
-    require(
-        new MetadataCommand.FoundCluster(
-            ClusterId.of(new UUID(random(), -1)), FeatureLevel.HIGHEST));
+    require(new MetadataCommand.FoundCluster(ClusterId.of(new UUID(random(), -1)), level));
     require(new MetadataCommand.RegisterNode(NODE));
   }
 
@@ -134,6 +136,11 @@ final class OneNodeMetadata implements TieringHost {
     if (refusal != null) {
       throw new TieringException(refusal);
     }
+  }
+
+  @Override
+  public boolean isSecured() {
+    return false;
   }
 
   @Override

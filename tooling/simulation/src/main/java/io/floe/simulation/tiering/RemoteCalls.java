@@ -68,6 +68,11 @@ record RemoteCalls(
   }
 
   @Override
+  public boolean isSecured() {
+    return false;
+  }
+
+  @Override
   public long nowMillis() {
     return log.nowMillis();
   }

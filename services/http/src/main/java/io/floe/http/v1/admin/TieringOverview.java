@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param backlogSegments sealed segments that await their upload
 /// @param points oldest first
+/// @param paused the first of the tiered topics whose uploads are disabled; null from a node of
+///   0.3.0
+/// @param storeUnread whether `pins` and `behind` are unknown
 public record TieringOverview(
     String clusterId,
     @Nullable String url,
@@ -21,7 +24,10 @@ public record TieringOverview(
     @Nullable Long lastSweepAt,
     List<String> pins,
     List<String> ancestors,
-    List<String> retired) {
+    List<String> retired,
+    @Nullable List<String> paused,
+    int untieredTopics,
+    boolean storeUnread) {
   /// A retained restore point.
   public record Point(long number, long takenAt, int sizeBytes, int partitionsBehind) {}
 }

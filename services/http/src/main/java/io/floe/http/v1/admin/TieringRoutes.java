@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// The object store, and where a topic's records are.
 final class TieringRoutes {
   private static final String VERIFICATION = "/v1/tiering/verification";
+  private static final int PAUSED_LISTED_MAX = 100;
 
   private TieringRoutes() {}
 
@@ -117,7 +118,17 @@ final class TieringRoutes {
             tiering.sweep() == 0 ? null : tiering.sweepMillis(),
             status.pins(),
             List.copyOf(tiering.ancestors()),
-            List.copyOf(tiering.retired())));
+            List.copyOf(tiering.retired()),
+            topics.stream()
+                .filter(topic -> !topic.isUploading())
+                .map(TopicRecord::name)
+                .limit(PAUSED_LISTED_MAX)
+                .toList(),
+            (int)
+                state.topics().stream()
+                    .filter(topic -> !topic.isTiered() && !topic.isInternal())
+                    .count(),
+            status.isStoreUnread()));
   }
 
   private static ApiResponse tiers(Call call) {
