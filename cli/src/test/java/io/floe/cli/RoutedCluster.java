@@ -1,5 +1,6 @@
 package io.floe.cli;
 
+import com.typesafe.config.Config;
 import io.floe.actors.node.NodeStartException;
 import io.floe.api.Caller;
 import io.floe.cli.http.ApiClient;
@@ -47,10 +48,15 @@ public final class RoutedCluster extends InProcessCluster {
   @Override
   protected Server launch(int id, ServerSettings settings) throws NodeStartException, IOException {
     Server server = super.launch(id, settings);
-    HttpServer http = HttpServer.start(HttpSettings.of(settings.config()), new NoDiagnostics(id));
-    http.attach(server.api(), server.node()::isMember);
-    listeners.put(id, http);
+    listeners.put(id, listen(id, server, settings.config()));
     return server;
+  }
+
+  /// Serves the routes of a running node. The caller closes the listener.
+  public static HttpServer listen(int id, Server server, Config config) throws IOException {
+    HttpServer http = HttpServer.start(HttpSettings.of(config), new NoDiagnostics(id));
+    http.attach(server.api(), server.node()::isMember);
+    return http;
   }
 
   @Override

@@ -2,18 +2,29 @@ package io.floe.cli.tiering;
 
 import static io.floe.cli.tiering.TieredNode.eventually;
 import static io.floe.cli.tiering.TieredNode.numbers;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.GroupDescription;
 import io.floe.api.Caller;
+import io.floe.api.admin.CompactionReport;
 import io.floe.api.group.GroupAdmin;
 import io.floe.api.group.OffsetChange;
 import io.floe.api.group.OffsetReset;
+import io.floe.cli.RoutedCluster;
+import io.floe.cli.http.ApiClient;
+import io.floe.cli.output.StandardOutput;
+import io.floe.cli.topic.TopicDescribeCommand;
+import io.floe.http.HttpServer;
+import io.floe.http.v1.admin.TieringOverview;
 import io.floe.model.metadata.RecoveryReport;
+import io.floe.server.Server;
+import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,6 +53,7 @@ final class AfterRestoreTest {
   private static final TopicPartition CLICKS = new TopicPartition("clicks", 0);
   private static final String OPEN =
       """
+      floe.http.listen = "127.0.0.1:0"
       floe.groups.kafka {
         "group.share.heartbeat.interval.ms" = 100
         "group.share.min.heartbeat.interval.ms" = 100
@@ -228,6 +240,15 @@ final class AfterRestoreTest {
       assertThat(cluster.groups().describe("billing").progress())
           .extracting(GroupDescription.Progress::lagRecords)
           .containsExactly(2L, 3L);
+      ByteArrayOutputStream text = new ByteArrayOutputStream();
+      try (StandardOutput out = new StandardOutput(text)) {
+        TopicDescribeCommand.writeText(
+            out,
+            cluster.topics().describe("orders"),
+            CompactionReport.NONE,
+            cluster.segments().gaps("orders"));
+      }
+      assertThat(text.toString(UTF_8)).containsPattern(" 10000000000006 +6\n");
     }
     GroupAdmin groups = restored.node(1).groups().admin();
     var lags =
@@ -242,6 +263,28 @@ final class AfterRestoreTest {
                 .join())
         .extracting(OffsetChange::lagRecordsAfter)
         .containsExactly(1L);
+  }
+
+  @Test
+  void routesCountRecordsAndNameWhatPointsLack() throws Exception {
+    Server server = restored.server(1);
+    try (HttpServer http = RoutedCluster.listen(1, server, server.restartSettings().config());
+        ApiClient api = new ApiClient(http.address())) {
+      String partition = "/v1/topics/orders/partitions/0";
+      assertThat(api.get(partition).get("records").asLong()).isEqualTo(6);
+      assertThat(api.get(partition + "/records?last=3").get("items").findValuesAsText("key"))
+          .isEqualTo(numbers(3, 6));
+      assertThat(api.get(partition + "/records?limit=1").get("remainingRecords").asLong())
+          .isEqualTo(5);
+      JsonNode deletion =
+          api.send("DELETE", partition + "/records?before=latest&dryRun=true", null);
+      assertThat(deletion.get("deletedRecords").asLong()).isEqualTo(6);
+
+      assertThat(TieringStatusCommand.text(api.read(api.get("/v1/tiering"), TieringOverview.class)))
+          .contains(
+              "topics      2, and 1 untiered, whose records are in no restore point",
+              "paused      ledger (newer records are in no restore point)");
+    }
   }
 
   @Test
