@@ -124,10 +124,11 @@ public final class PointWriter {
 
   /// A restored cluster that adopted another store would list objects that are not there.
   private void requireAncestor(MetadataState state) throws TieringException {
-    if (state.topics().stream()
-        .flatMap(topic -> topic.partitions().stream())
-        .flatMap(partition -> partition.chain().stream())
-        .allMatch(segment -> segment.remote() == null)) {
+    if (state.tiering().ancestors().isEmpty()
+        || state.topics().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .flatMap(partition -> partition.chain().stream())
+            .allMatch(segment -> segment.remote() == null)) {
       return;
     }
     for (String ancestor : state.tiering().ancestors()) {
