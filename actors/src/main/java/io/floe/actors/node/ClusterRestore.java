@@ -63,7 +63,7 @@ public final class ClusterRestore {
   /// Makes the coordinators' first records from a point's exports. Their formats are Kafka's, which
   /// only the gateway knows.
   public interface Groups {
-    /// @param restored the metadata of the new cluster
+    /// Fits the exports to the metadata of the new cluster.
     GroupExports adapt(GroupExports saved, MetadataState restored);
   }
 

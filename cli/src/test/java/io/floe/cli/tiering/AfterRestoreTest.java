@@ -66,7 +66,7 @@ final class AfterRestoreTest {
 
   private static String clusterId;
   private static RecoveryReport report;
-  private static Throwable openStart;
+  private static String openStart;
   private static TieredNode restored;
 
   @BeforeAll
@@ -82,8 +82,9 @@ final class AfterRestoreTest {
     restored = node(settings);
     report = TieredNode.restore(store, restored.dataDir(1), clusterId, false, false);
     settings.set(OPEN);
-    openStart = catchThrowable(() -> restored.start(1));
-    if (openStart != null) {
+    Throwable refusal = catchThrowable(() -> restored.start(1));
+    if (refusal != null) {
+      openStart = refusal + ": " + refusal.getCause();
       settings.set(SECURED);
       restored.start(1);
     }
@@ -193,7 +194,7 @@ final class AfterRestoreTest {
 
   @Test
   void theNodeStartsOpenOnlyWithTheOption(@TempDir Path other) throws Exception {
-    assertThat(openStart).hasStackTraceContaining("has no security settings");
+    assertThat(openStart).contains("has no security settings");
 
     assertThat(TieredNode.restore(store, other, clusterId, false, true).warnings())
         .anyMatch(warning -> warning.contains("Because of --allow-open"));

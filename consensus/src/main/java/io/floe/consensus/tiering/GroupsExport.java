@@ -9,8 +9,8 @@ import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +59,7 @@ record GroupsExport(Catalog catalog, TieringHost host, PartitionLeaders leaders)
     }
   }
 
-  private static SortedMap<Integer, byte[]> topicOf(GroupExports exports, PartitionId id) {
+  private static Map<Integer, byte[]> topicOf(GroupExports exports, PartitionId id) {
     return id.topic().equals(TopicId.SHARE_GROUP_STATE) ? exports.shareStates() : exports.offsets();
   }
 

@@ -54,7 +54,7 @@ public final class RestoredGroups {
     this.restored = restored;
   }
 
-  /// @param restored the metadata of the new cluster
+  /// Fits the exports to the metadata of the new cluster.
   public static GroupExports of(GroupExports saved, MetadataState restored) {
     RestoredGroups groups = new RestoredGroups(restored);
     saved
