@@ -1,5 +1,7 @@
 package io.floe.model;
 
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -35,5 +37,11 @@ public record TextEncoding(Charset charset, boolean hasByteOrderMark) {
       }
     }
     return new TextEncoding(StandardCharsets.UTF_8, false);
+  }
+
+  /// A whole text in the encoding that [#detect] finds, without its byte order mark.
+  public static String decode(byte[] bytes) throws CharacterCodingException {
+    String text = detect(bytes).charset().newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+    return text.startsWith("\ufeff") ? text.substring(1) : text;
   }
 }
