@@ -3,12 +3,17 @@ package io.floe.storage.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.storage.objects.ObjectStoreException.Kind;
+import io.floe.testsupport.Waits;
 import io.floe.testsupport.objects.ObjectStoreContract;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
@@ -81,5 +86,40 @@ class DirectoryObjectStoreTest extends ObjectStoreContract {
     assertThat(directory.resolve("a")).doesNotExist();
     assertThat(uploads.toFile().listFiles()).containsExactly(running.toFile());
     assertThat(keys(store(), "")).isEmpty();
+  }
+
+  /// Opening a named pipe without a writer blocks as a lost NFS server does.
+  @Test
+  void givesUpOnAFileSystemThatHangs() throws Exception {
+    Path pipe = directory.resolve("a");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    ObjectStore store = new DirectoryObjectStore(directory, Duration.ofMillis(50));
+
+    assertFails(
+        Kind.UNAVAILABLE, "cannot read " + pipe + ": no response", () -> get(store, "a", 0, 1));
+
+    Files.newOutputStream(pipe).close();
+  }
+
+  @Test
+  void givesUpOnAPutThatHangs() {
+    CompletableFuture<InputStream> content = new CompletableFuture<>();
+    ObjectBody body = new ObjectBody(BYTES.length, ObjectBody.of(BYTES).md5(), content::join);
+    ObjectStore store = new DirectoryObjectStore(directory, Duration.ofMillis(50));
+
+    assertFails(Kind.UNAVAILABLE, "no response", () -> store.put("a/b", body));
+
+    Waits.await().until(() -> content.getNumberOfDependents() > 0);
+    content.completeExceptionally(new IOException("the test is over"));
+  }
+
+  @Test
+  void theProbeLeavesNoFileAndNoDirectory() throws Exception {
+    Path old = Files.write(directory.resolve("old"), BYTES);
+    Files.setLastModifiedTime(old, FileTime.fromMillis(0));
+
+    StoreProbe.run(store());
+
+    assertThat(directory.toFile().list()).containsExactly("old");
   }
 }

@@ -8,6 +8,7 @@ import static io.floe.storage.objects.ObjectStoreException.Kind.TOO_SHORT;
 import static io.floe.storage.objects.ObjectStoreException.Kind.UNAVAILABLE;
 
 import io.floe.storage.io.FileNames;
+import io.floe.storage.objects.StallGuard.Progress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -36,6 +37,8 @@ import java.util.UUID;
 /// missing one does not look like an empty store.
 ///
 /// A put writes and syncs a file in `.uploads`, renames it, and syncs the directories above it.
+///
+/// A call fails if the file system does not respond for a minute, as a lost NFS server does not.
 public final class DirectoryObjectStore implements ObjectStore {
   static final String UPLOADS = ".uploads";
 
@@ -47,21 +50,49 @@ public final class DirectoryObjectStore implements ObjectStore {
   /// Each attempt fails only if a deletion has just removed an empty directory.
   private static final int RENAME_ATTEMPTS = 10;
 
+  private static final Duration STALL_LIMIT = Duration.ofMinutes(1);
+
+  /// A sync shows no progress, so it gets the time that a file needs at this rate.
+  private static final int SYNC_BYTES_PER_SECOND_MIN = 1 << 20;
+
   private final Path root;
+  private final StallGuard guard;
 
   public DirectoryObjectStore(Path root) {
+    this(root, STALL_LIMIT);
+  }
+
+  DirectoryObjectStore(Path root, Duration stallLimit) {
     this.root = root.toAbsolutePath().normalize();
+    guard = new StallGuard(stallLimit);
+  }
+
+  private interface Step {
+    void run(Progress progress) throws ObjectStoreException;
+  }
+
+  private void guarded(String action, Path path, Step step) throws ObjectStoreException {
+    var _ =
+        guard.run(
+            action + " " + path,
+            progress -> {
+              step.run(progress);
+              return true;
+            });
   }
 
   @Override
   public void put(String key, ObjectBody body) throws ObjectStoreException {
     Path target = root.resolve(ObjectKeys.requireKey(key));
+    guarded("write", target, progress -> put(target, body, progress));
+  }
+
+  private void put(Path target, ObjectBody body, Progress progress) throws ObjectStoreException {
     try {
-      Path uploads = makeDirectory(root.resolve(UPLOADS));
-      removeAbandoned(uploads);
-      Path upload = uploads.resolve(UUID.randomUUID().toString());
+      Path upload = newUpload(target, progress);
       try {
-        write(upload, target, body);
+        write(upload, target, body, progress);
+        progress.advance();
         rename(upload, target);
       } finally {
         Files.deleteIfExists(upload);
@@ -73,6 +104,17 @@ public final class DirectoryObjectStore implements ObjectStore {
     } catch (IOException e) {
       throw failure("write", target, e);
     }
+  }
+
+  /// A key without a `/`, as a [StoreProbe] has, creates no directory. One that belonged to the
+  /// user who ran the probe might be closed to the nodes.
+  private Path newUpload(Path target, Progress progress) throws IOException {
+    Path uploads = root.resolve(UPLOADS);
+    if (parent(target).equals(root) && Files.notExists(uploads)) {
+      return root.resolve("." + UUID.randomUUID());
+    }
+    removeAbandoned(makeDirectory(uploads), progress);
+    return uploads.resolve(UUID.randomUUID().toString());
   }
 
   private static Path parent(Path path) {
@@ -93,9 +135,9 @@ public final class DirectoryObjectStore implements ObjectStore {
     return directory;
   }
 
-  private static void removeAbandoned(Path uploads) throws IOException {
+  private static void removeAbandoned(Path uploads, Progress progress) throws IOException {
     Instant limit = Instant.now().minus(ABANDONED);
-    for (Map.Entry<String, BasicFileAttributes> file : entries(uploads).entrySet()) {
+    for (Map.Entry<String, BasicFileAttributes> file : entries(uploads, progress).entrySet()) {
       if (file.getValue().isRegularFile()
           && file.getValue().lastModifiedTime().toInstant().isBefore(limit)) {
         Files.deleteIfExists(uploads.resolve(file.getKey()));
@@ -103,7 +145,7 @@ public final class DirectoryObjectStore implements ObjectStore {
     }
   }
 
-  private static void write(Path upload, Path target, ObjectBody body)
+  private static void write(Path upload, Path target, ObjectBody body, Progress progress)
       throws IOException, ObjectStoreException {
     MessageDigest md5 = ObjectBody.newMd5();
     byte[] part = new byte[Math.clamp(body.sizeBytes(), 1, COPY_BYTES)];
@@ -117,7 +159,9 @@ public final class DirectoryObjectStore implements ObjectStore {
         while (bytes.hasRemaining()) {
           file.write(bytes);
         }
+        progress.advance();
       }
+      progress.allow(Duration.ofSeconds(body.sizeBytes() / SYNC_BYTES_PER_SECOND_MIN));
       if (file.position() != body.sizeBytes() || !ObjectBody.finish(md5).equals(body.md5())) {
         throw new ObjectStoreException(
             CORRUPT, "the bytes for " + target + " differ from their checksum");
@@ -143,15 +187,24 @@ public final class DirectoryObjectStore implements ObjectStore {
   @Override
   public void get(String key, long position, List<ByteBuffer> targets) throws ObjectStoreException {
     Path path = root.resolve(ObjectKeys.requireKey(key));
+    List<ByteBuffer> rests = targets.stream().map(ByteBuffer::duplicate).toList();
+    guarded("read", path, progress -> read(path, position, rests, progress));
+  }
+
+  /// Reads through a buffer of its own, because the targets are reused once the caller gives up.
+  private void read(Path path, long position, List<ByteBuffer> rests, Progress progress)
+      throws ObjectStoreException {
+    long sizeBytes = rests.stream().mapToLong(ByteBuffer::remaining).sum();
+    ByteBuffer part = ByteBuffer.allocate(Math.clamp(sizeBytes, 1, COPY_BYTES));
     try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
       file.position(position);
-      for (ByteBuffer target : targets) {
-        ByteBuffer rest = target.duplicate();
+      for (ByteBuffer rest : rests) {
         while (rest.hasRemaining()) {
-          if (file.read(rest) < 0) {
+          if (file.read(part.clear().limit(Math.min(part.capacity(), rest.remaining()))) < 0) {
             throw new ObjectStoreException(
                 TOO_SHORT, path + " ends after " + file.size() + " bytes");
           }
+          progress.publish(() -> rest.put(part.flip()));
         }
       }
     } catch (NoSuchFileException e) {
@@ -165,15 +218,8 @@ public final class DirectoryObjectStore implements ObjectStore {
   @Override
   public void list(String prefix, Visitor visitor) throws ObjectStoreException {
     Path directory = root.resolve(ObjectKeys.requirePrefix(prefix));
-    SortedMap<String, BasicFileAttributes> entries;
-    try {
-      entries = entries(directory);
-    } catch (NoSuchFileException e) {
-      requireRoot();
-      return;
-    } catch (IOException e) {
-      throw failure("list", directory, e);
-    }
+    SortedMap<String, BasicFileAttributes> entries =
+        guard.run("list " + directory, progress -> entriesIfAny(directory, progress));
     for (Map.Entry<String, BasicFileAttributes> entry : entries.entrySet()) {
       String name = entry.getKey();
       if (ObjectKeys.isKey(name)) {
@@ -184,11 +230,25 @@ public final class DirectoryObjectStore implements ObjectStore {
     }
   }
 
+  private SortedMap<String, BasicFileAttributes> entriesIfAny(Path directory, Progress progress)
+      throws ObjectStoreException {
+    try {
+      return entries(directory, progress);
+    } catch (NoSuchFileException e) {
+      requireRoot();
+      return new TreeMap<>();
+    } catch (IOException e) {
+      throw failure("list", directory, e);
+    }
+  }
+
   /// The name of a directory ends in `/`, so that it sorts as the keys below it do.
-  private static SortedMap<String, BasicFileAttributes> entries(Path directory) throws IOException {
+  private static SortedMap<String, BasicFileAttributes> entries(Path directory, Progress progress)
+      throws IOException {
     SortedMap<String, BasicFileAttributes> entries = new TreeMap<>();
     try (DirectoryStream<Path> paths = Files.newDirectoryStream(directory)) {
       for (Path path : paths) {
+        progress.advance();
         try {
           BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
           entries.put(path.getFileName() + (attributes.isDirectory() ? "/" : ""), attributes);
@@ -206,6 +266,10 @@ public final class DirectoryObjectStore implements ObjectStore {
   @Override
   public void delete(String key) throws ObjectStoreException {
     Path path = root.resolve(ObjectKeys.requireKey(key));
+    guarded("delete", path, _ -> delete(path));
+  }
+
+  private void delete(Path path) throws ObjectStoreException {
     requireRoot();
     try {
       Files.deleteIfExists(path);

@@ -6,7 +6,8 @@ import java.util.List;
 /// Immutable objects under keys such as `cluster/topic/0/17-3-9f`; see [ObjectKeys].
 ///
 /// An object appears whole or not at all. Reads and listings see every put and deletion that has
-/// returned. A put or deletion that failed may still take effect.
+/// returned. A put or deletion that failed may still take effect. A call that makes no progress
+/// fails after some time.
 ///
 /// Thread-safety: any thread that may block.
 public interface ObjectStore extends AutoCloseable {
@@ -26,6 +27,11 @@ public interface ObjectStore extends AutoCloseable {
 
   /// Succeeds also if there is no such object.
   void delete(String key) throws ObjectStoreException;
+
+  /// Whether a deletion has shown that the store keeps what is deleted, as a versioned bucket does.
+  default boolean keepsDeletedObjects() {
+    return false;
+  }
 
   @Override
   void close();
