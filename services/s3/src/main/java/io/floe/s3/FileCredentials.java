@@ -1,10 +1,9 @@
 package io.floe.s3;
 
-import java.io.IOException;
-import java.io.Serial;
-import java.nio.file.Files;
+import io.floe.model.SettingText;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.TreeMap;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -22,15 +21,6 @@ import software.amazon.awssdk.profiles.ProfileProperty;
 final class FileCredentials implements AwsCredentialsProvider {
   private final Path file;
 
-  /// The file gives no keys. The message quotes nothing from it.
-  static final class UnusableException extends RuntimeException {
-    @Serial private static final long serialVersionUID = 1;
-
-    private UnusableException(Path file, String problem) {
-      super("the credentials file " + file + " " + problem);
-    }
-  }
-
   FileCredentials(Path file) {
     this.file = file;
   }
@@ -42,7 +32,7 @@ final class FileCredentials implements AwsCredentialsProvider {
     String secret = values.getOrDefault(ProfileProperty.AWS_SECRET_ACCESS_KEY, "");
     String token = values.getOrDefault(ProfileProperty.AWS_SESSION_TOKEN, "");
     if (id.isBlank() || secret.isBlank()) {
-      throw new UnusableException(
+      throw CredentialFiles.unusable(
           file, "needs aws_access_key_id and aws_secret_access_key below [default]");
     }
     return token.isBlank()
@@ -50,19 +40,14 @@ final class FileCredentials implements AwsCredentialsProvider {
         : AwsSessionCredentials.create(id, secret, token);
   }
 
+  /// Other tools accept names in upper case and values in quotes.
   private Map<String, String> read() {
-    try {
-      return ProfileFile.builder()
-          .type(ProfileFile.Type.CREDENTIALS)
-          .content(Files.readString(file))
-          .build()
-          .profile("default")
-          .map(Profile::properties)
-          .orElse(Map.of());
-    } catch (IOException e) {
-      throw new UnusableException(file, "cannot be read (" + e.getClass().getSimpleName() + ")");
-    } catch (IllegalArgumentException | IllegalStateException _) {
-      throw new UnusableException(file, "is not in the format of ~/.aws/credentials");
-    }
+    Map<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    CredentialFiles.profiles(file, ProfileFile.Type.CREDENTIALS)
+        .profile("default")
+        .map(Profile::properties)
+        .orElse(Map.of())
+        .forEach((name, value) -> values.put(name, SettingText.plain(value)));
+    return values;
   }
 }

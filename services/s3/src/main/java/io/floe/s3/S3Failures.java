@@ -3,6 +3,7 @@ package io.floe.s3;
 import io.floe.storage.objects.ObjectStoreException;
 import io.floe.storage.objects.ObjectStoreException.Kind;
 import io.floe.storage.objects.S3Settings;
+import java.io.IOException;
 import java.util.Objects;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -20,20 +21,53 @@ final class S3Failures {
     if (failure instanceof AwsServiceException response) {
       return ofResponse(start, response, settings);
     }
+    Throwable root = root(failure);
+    return root instanceof RequestFailure own
+        ? new ObjectStoreException(own.kind, start + own.getMessage())
+        : new ObjectStoreException(Kind.UNAVAILABLE, start + root, failure);
+  }
+
+  /// Shows only causes in the network, because a parser's message may quote the keys.
+  static ObjectStoreException ofCredentials(String action, RuntimeException failure) {
+    String start = "cannot " + action + ": ";
+    Throwable root = root(failure);
+    if (root instanceof RequestFailure own) {
+      return new ObjectStoreException(own.kind, String.valueOf(own.getMessage()));
+    }
+    if (root instanceof AwsServiceException response) {
+      boolean isPassing = response.statusCode() >= 500 || response.isThrottlingException();
+      return new ObjectStoreException(
+          isPassing ? Kind.UNAVAILABLE : Kind.DENIED,
+          start
+              + "STS refused the request ("
+              + (response.statusCode() + " " + code(response)).strip()
+              + ")");
+    }
+    boolean isNetwork =
+        root instanceof IOException
+            && root.getClass().getName().matches("(javax?|sun|org\\.apache\\.hc)\\..*");
+    return isNetwork
+        ? new ObjectStoreException(Kind.UNAVAILABLE, start + root)
+        : new ObjectStoreException(Kind.DENIED, start + failure.getMessage());
+  }
+
+  private static Throwable root(Throwable failure) {
     Throwable root = failure;
     while (root.getCause() != null) {
       root = root.getCause();
     }
-    return root instanceof FileCredentials.UnusableException
-        ? new ObjectStoreException(Kind.DENIED, start + root.getMessage())
-        : new ObjectStoreException(Kind.UNAVAILABLE, start + root, failure);
+    return root;
+  }
+
+  private static String code(AwsServiceException response) {
+    AwsErrorDetails details = response.awsErrorDetails();
+    String stated = details == null ? "" : Objects.requireNonNullElse(details.errorCode(), "");
+    return stated.matches("\\w{1," + CODE_LENGTH_MAX + "}") ? stated : "";
   }
 
   private static ObjectStoreException ofResponse(
       String start, AwsServiceException response, S3Settings settings) {
-    AwsErrorDetails details = response.awsErrorDetails();
-    String stated = details == null ? "" : Objects.requireNonNullElse(details.errorCode(), "");
-    String code = stated.matches("\\w{1," + CODE_LENGTH_MAX + "}") ? stated : "";
+    String code = code(response);
     int status = response.statusCode();
     String end = " (" + (status + " " + code).strip() + ")";
     Problem problem = problem(code, status, settings);

@@ -10,15 +10,20 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.AbortableInputStream;
+import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.DeleteObjectResponse;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.S3Object;
@@ -31,14 +36,27 @@ public final class S3ObjectStore implements ObjectStore {
   private final S3Settings settings;
   private final String bucket;
   private final String root;
+  private final SdkHttpClient http;
+  private final Credentials credentials;
   private final S3Client client;
+  private volatile boolean hasLeftDeleteMarker;
 
   /// Makes no request.
   public S3ObjectStore(S3Settings settings) {
+    this(settings, Environment.ofProcess(), S3Clients.STALL_LIMIT, S3Clients.CREDENTIALS_LIMIT);
+  }
+
+  S3ObjectStore(
+      S3Settings settings,
+      Environment environment,
+      Duration stallLimit,
+      Duration credentialsLimit) {
     this.settings = settings;
     bucket = settings.bucket();
     root = settings.prefix();
-    client = S3Clients.create(settings);
+    http = S3Clients.http(environment, stallLimit);
+    credentials = S3Clients.credentials(settings, environment, http, credentialsLimit);
+    client = S3Clients.create(settings, http, credentials);
   }
 
   @Override
@@ -83,29 +101,65 @@ public final class S3ObjectStore implements ObjectStore {
       throw new IllegalArgumentException("an empty range of " + key);
     }
     String range = position + "-" + (position + sizeBytes - 1);
-    Received received =
-        call(
-            "read",
-            name,
-            () ->
-                client.getObject(
-                    get -> get.bucket(bucket).key(name).range("bytes=" + range),
-                    (response, body) -> receive(response, body, position, range, targets)));
-    switch (received) {
-      case WHOLE -> {}
-      case SHORT ->
-          throw new ObjectStoreException(
-              ObjectStoreException.Kind.TOO_SHORT, url(name) + " ends within bytes " + range);
-      case OTHER_RANGE ->
-          throw new ObjectStoreException(
-              ObjectStoreException.Kind.MISCONFIGURED,
-              "cannot read " + url(name) + ": the server did not send bytes " + range);
+    Received received = request(name, position, sizeBytes, range, targets);
+    if (received == Received.SHORT
+        || (received == Received.SHORT_PAGE
+            && isListedAs(name, size -> size >= 0 && size < sizeBytes))) {
+      throw new ObjectStoreException(
+          ObjectStoreException.Kind.TOO_SHORT, url(name) + " ends within bytes " + range);
     }
+    if (received != Received.WHOLE) {
+      throw new ObjectStoreException(
+          ObjectStoreException.Kind.MISCONFIGURED,
+          "cannot read " + url(name) + ": the server did not send bytes " + range);
+    }
+  }
+
+  private Received request(
+      String name, long position, long sizeBytes, String range, List<ByteBuffer> targets)
+      throws ObjectStoreException {
+    try {
+      return call(
+          "read",
+          name,
+          () ->
+              client.getObject(
+                  get -> get.bucket(bucket).key(name).range("bytes=" + range),
+                  (response, body) ->
+                      receive(response, body, position, sizeBytes, range, targets)));
+    } catch (ObjectStoreException e) {
+      // Ceph answers 403 for a missing object if the right to list is limited to a prefix.
+      if (e.kind() == ObjectStoreException.Kind.DENIED && isListedAs(name, size -> size < 0)) {
+        throw new ObjectStoreException(
+            ObjectStoreException.Kind.NOT_FOUND,
+            "cannot read " + url(name) + ": the object does not exist");
+      }
+      throw e;
+    }
+  }
+
+  /// Whether a complete listing confirms the object's size, which is -1 if it is missing.
+  private boolean isListedAs(String name, LongPredicate size) {
+    AtomicLong listed = new AtomicLong(-1);
+    try {
+      listNames(
+          name,
+          (each, sizeBytes) -> {
+            if (each.equals(name)) {
+              listed.set(sizeBytes);
+            }
+          });
+    } catch (ObjectStoreException _) {
+      return false;
+    }
+    return size.test(listed.get());
   }
 
   private enum Received {
     WHOLE,
     SHORT,
+    /// Too few bytes and no range: a short object, or the page of some other web server.
+    SHORT_PAGE,
     OTHER_RANGE
   }
 
@@ -113,10 +167,18 @@ public final class S3ObjectStore implements ObjectStore {
       GetObjectResponse response,
       AbortableInputStream body,
       long position,
+      long sizeBytes,
       String range,
       List<ByteBuffer> targets) {
     String sent = String.valueOf(response.contentRange());
-    if (!sent.startsWith("bytes " + range + "/")) {
+    // HTTP lets a server answer with the whole object, which some do if the range covers it.
+    boolean isObject = response.contentRange() == null && position == 0;
+    Long length = response.contentLength();
+    if (isObject && length != null && length != sizeBytes) {
+      body.abort();
+      return length < sizeBytes ? Received.SHORT_PAGE : Received.OTHER_RANGE;
+    }
+    if (!isObject && !sent.startsWith("bytes " + range + "/")) {
       body.abort();
       return sent.startsWith("bytes " + position + "-") ? Received.SHORT : Received.OTHER_RANGE;
     }
@@ -125,12 +187,16 @@ public final class S3ObjectStore implements ObjectStore {
       for (ByteBuffer target : targets) {
         ByteBuffer rest = target.duplicate();
         while (rest.hasRemaining()) {
-          int sizeBytes = body.read(part, 0, Math.min(part.length, rest.remaining()));
-          if (sizeBytes < 0) {
+          int readBytes = body.read(part, 0, Math.min(part.length, rest.remaining()));
+          if (readBytes < 0) {
             throw new EOFException("the response ended early");
           }
-          rest.put(part, 0, sizeBytes);
+          rest.put(part, 0, readBytes);
         }
+      }
+      if (isObject && length == null && body.read() >= 0) {
+        body.abort();
+        return Received.OTHER_RANGE;
       }
     } catch (IOException e) {
       throw RetryableException.create("the response was cut off", e);
@@ -141,15 +207,22 @@ public final class S3ObjectStore implements ObjectStore {
   /// Leaves out keys that Floe cannot have written.
   @Override
   public void list(String prefix, Visitor visitor) throws ObjectStoreException {
-    String name = root + ObjectKeys.requirePrefix(prefix);
+    listNames(
+        root + ObjectKeys.requirePrefix(prefix),
+        (name, sizeBytes) -> {
+          String key = name.substring(root.length());
+          if (ObjectKeys.isKey(key)) {
+            visitor.object(key, sizeBytes);
+          }
+        });
+  }
+
+  private void listNames(String name, Visitor visitor) throws ObjectStoreException {
     String token = null;
     while (true) {
       ListObjectsV2Response page = page(name, token);
       for (S3Object object : page.contents()) {
-        String key = object.key().substring(root.length());
-        if (ObjectKeys.isKey(key)) {
-          visitor.object(key, object.size());
-        }
+        visitor.object(object.key(), object.size());
       }
       if (Boolean.FALSE.equals(page.isTruncated())) {
         return;
@@ -179,8 +252,12 @@ public final class S3ObjectStore implements ObjectStore {
   public void delete(String key) throws ObjectStoreException {
     String name = root + ObjectKeys.requireKey(key);
     try {
-      var _ =
+      DeleteObjectResponse response =
           call("delete", name, () -> client.deleteObject(each -> each.bucket(bucket).key(name)));
+      // With suspended versioning, the marker has the version "null" and replaces the object.
+      if (Boolean.TRUE.equals(response.deleteMarker()) && !"null".equals(response.versionId())) {
+        hasLeftDeleteMarker = true;
+      }
     } catch (ObjectStoreException e) {
       if (e.kind() != ObjectStoreException.Kind.NOT_FOUND) {
         throw e;
@@ -188,10 +265,15 @@ public final class S3ObjectStore implements ObjectStore {
     }
   }
 
+  @Override
+  public boolean keepsDeletedObjects() {
+    return hasLeftDeleteMarker;
+  }
+
   private <T> T call(String verb, String name, Supplier<T> request) throws ObjectStoreException {
     try {
       return request.get();
-    } catch (SdkException | UncheckedIOException | FileCredentials.UnusableException e) {
+    } catch (SdkException | UncheckedIOException | RequestFailure e) {
       throw S3Failures.of(verb + " " + url(name), e, settings);
     }
   }
@@ -203,5 +285,7 @@ public final class S3ObjectStore implements ObjectStore {
   @Override
   public void close() {
     client.close();
+    credentials.close();
+    http.close();
   }
 }
