@@ -25,6 +25,8 @@ public final class Sweep {
   /// What a sweep has deleted.
   public record Result(long objects, long bytes) {}
 
+  private static final int DELETIONS_AT_ONCE = 1_000;
+
   private final Catalog catalog;
   private final TieringRules rules;
   private final String clusterId;
@@ -132,6 +134,7 @@ public final class Sweep {
   }
 
   private void deleteUnreached(String owner, long sweepBelow) throws TieringException {
+    List<String> unreached = new ArrayList<>();
     catalog
         .bucket()
         .list(
@@ -139,9 +142,20 @@ public final class Sweep {
             (text, sizeBytes) -> {
               ObjectKey key = ObjectKey.parse(text).orElse(null);
               if (key != null && key.sweep() < sweepBelow && !reached.contains(key.nonce())) {
-                delete(text, sizeBytes);
+                unreached.add(text);
+                bytes += sizeBytes;
+              }
+              if (unreached.size() == DELETIONS_AT_ONCE) {
+                deleteAll(unreached);
               }
             });
+    deleteAll(unreached);
+  }
+
+  private void deleteAll(List<String> keys) throws TieringException {
+    catalog.bucket().deleteAll(keys);
+    objects += keys.size();
+    keys.clear();
   }
 
   private void delete(String key, long sizeBytes) throws TieringException {

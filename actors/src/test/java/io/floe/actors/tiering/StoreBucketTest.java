@@ -1,0 +1,81 @@
+package io.floe.actors.tiering;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.floe.consensus.tiering.TieringException;
+import io.floe.storage.objects.ObjectBody;
+import io.floe.storage.objects.ObjectStore;
+import io.floe.storage.objects.ObjectStoreException;
+import io.floe.storage.objects.ObjectStoreException.Kind;
+import io.floe.testsupport.Waits;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class StoreBucketTest {
+  private static final List<String> KEYS = IntStream.range(0, 500).mapToObj(i -> "k/" + i).toList();
+
+  private interface Deletion {
+    void run(String key) throws ObjectStoreException;
+  }
+
+  private record Deleting(Deletion deletion) implements ObjectStore {
+    @Override
+    public void delete(String key) throws ObjectStoreException {
+      deletion.run(key);
+    }
+
+    @Override
+    public void put(String key, ObjectBody body) {
+      throw new AssertionError(key);
+    }
+
+    @Override
+    public void get(String key, long position, List<ByteBuffer> targets) {
+      throw new AssertionError(key);
+    }
+
+    @Override
+    public void list(String prefix, Visitor visitor) {
+      throw new AssertionError(prefix);
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  @Test
+  void deletesEachKeyOnceAndSideBySide() throws Exception {
+    List<String> deleted = new CopyOnWriteArrayList<>();
+    Deletion waitsForTheOthers =
+        key -> {
+          deleted.add(key);
+          if (deleted.size() < StoreBucket.DELETERS) {
+            Waits.await().until(() -> deleted.size() >= StoreBucket.DELETERS);
+          }
+        };
+
+    new StoreBucket(new Deleting(waitsForTheOthers)).deleteAll(KEYS);
+
+    assertThat(deleted).containsExactlyInAnyOrderElementsOf(KEYS);
+  }
+
+  @Test
+  void stopsAtAFailureAndReportsIt() {
+    AtomicInteger attempts = new AtomicInteger();
+    Deletion denied =
+        _ -> {
+          attempts.incrementAndGet();
+          throw new ObjectStoreException(Kind.DENIED, "access is denied");
+        };
+
+    assertThatThrownBy(() -> new StoreBucket(new Deleting(denied)).deleteAll(KEYS))
+        .isInstanceOf(TieringException.class)
+        .hasMessage("access is denied");
+    assertThat(attempts).hasValueBetween(1, StoreBucket.DELETERS);
+  }
+}
