@@ -52,6 +52,8 @@ public enum Metric {
   TIERING_UPLOADED_BYTES_TOTAL(Type.COUNTER, "Bytes that this node put into the object store."),
   TIERING_DOWNLOADED_BYTES_TOTAL(Type.COUNTER, "Bytes that this node read from the object store."),
   TIERING_BACKLOG_SEGMENTS(Type.GAUGE, "Sealed segments that this node has yet to upload."),
+  TIERING_UPLOAD_STALL_SECONDS(
+      Type.GAUGE, "The longest time for which a running upload has made no progress."),
   TIERING_EVICTED_SEGMENTS_TOTAL(Type.COUNTER, "Segments whose eviction this node proposed."),
   TIERING_SWEPT_OBJECTS_TOTAL(Type.COUNTER, "Objects that this node's sweeps deleted."),
   TIERING_CACHE_BYTES(Type.GAUGE, "Memory in use for reads from the object store."),
