@@ -3,6 +3,7 @@ package io.floe.actors.partition;
 import io.floe.consensus.isolation.OutcomeList;
 import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.tiering.TieringException;
+import io.floe.model.LogSlice;
 import io.floe.model.ObjectKey;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.PartitionRecord;
@@ -30,10 +31,13 @@ public final class SegmentUploads {
   private final ObjectStore store;
   private final SegmentSource replicas;
   private final BooleanSupplier isStopped;
+  private final UploadWatch watch;
 
   /// @param isStopped ends running uploads. Their threads must not be interrupted, because that
   ///   would close the store's file channels
-  public SegmentUploads(PartitionShared shared, ObjectStore store, BooleanSupplier isStopped) {
+  public SegmentUploads(
+      PartitionShared shared, ObjectStore store, UploadWatch watch, BooleanSupplier isStopped) {
+    this.watch = watch;
     this.shared = shared;
     this.store = store;
     this.isStopped = isStopped;
@@ -49,7 +53,7 @@ public final class SegmentUploads {
     }
     SegmentRecord segment = partition.chain().get(index);
     SegmentState.Sealed sealed = segment.sealed();
-    try {
+    try (UploadWatch.Upload progress = watch.begin()) {
       ProducerState producers =
           join(shared.tables().atEndOfBefore(partition, index + 1).toCompletableFuture());
       byte[] producerState = producers.encode();
@@ -76,6 +80,7 @@ public final class SegmentUploads {
               sealed.damaged(),
               producerState,
               stoppable(
+                  progress,
                   (offset, end, maxBytes) -> join(replicas.read(segment, offset, end, maxBytes)))),
           outcomes == null
               ? sealed.endOffset()
@@ -94,7 +99,7 @@ public final class SegmentUploads {
       ObjectKey key, SegmentSpec spec, long endOffset, long digest, byte[] producerState)
       throws TieringException {
     SegmentReads reads = shared.store().reads();
-    try {
+    try (UploadWatch.Upload progress = watch.begin()) {
       return upload(
           key,
           new UploadSource(
@@ -103,7 +108,9 @@ public final class SegmentUploads {
               digest,
               false,
               producerState,
-              stoppable((offset, end, maxBytes) -> reads.read(spec.id(), offset, end, maxBytes))),
+              stoppable(
+                  progress,
+                  (offset, end, maxBytes) -> reads.read(spec.id(), offset, end, maxBytes))),
           endOffset);
     } catch (StoreException e) {
       throw new TieringException(
@@ -134,12 +141,15 @@ public final class SegmentUploads {
     }
   }
 
-  private UploadSource.Batches stoppable(UploadSource.Batches batches) {
+  private UploadSource.Batches stoppable(
+      UploadWatch.Upload progress, UploadSource.Batches batches) {
     return (offset, end, maxBytes) -> {
       if (isStopped.getAsBoolean()) {
         throw new StoreException(StoreException.Category.IO, "the node is stopping");
       }
-      return batches.read(offset, end, maxBytes);
+      LogSlice slice = batches.read(offset, end, maxBytes);
+      progress.hasRead(offset);
+      return slice;
     };
   }
 

@@ -5,6 +5,7 @@ import io.floe.actors.partition.PartitionDirectory;
 import io.floe.actors.partition.PartitionShared;
 import io.floe.actors.partition.Retention;
 import io.floe.actors.partition.SegmentUploads;
+import io.floe.actors.partition.UploadWatch;
 import io.floe.api.admin.TieringAdmin;
 import io.floe.api.peer.PeerService;
 import io.floe.consensus.tiering.TieringException;
@@ -39,6 +40,7 @@ public final class NodeTiering {
   private final NodeHost host;
   private final TieringMonitor monitor;
   private final TieringAdmin admin;
+  private final UploadWatch watch = new UploadWatch(System::nanoTime);
 
   /// @param tier closed by [#stop]
   public NodeTiering(Parts parts, @Nullable RemoteTier tier) {
@@ -60,6 +62,8 @@ public final class NodeTiering {
     LeaderRequests leaders = new LeaderRequests(parts, node, host);
     node.peers().serve(PeerService.TIERING, leaders);
     if (tier != null) {
+      node.findings().register(watch);
+      node.metrics().register(watch);
       SegmentUploads uploads = uploads(tier);
       WriterId self = parts.shared().self();
       Thread.Builder threads = Thread.ofPlatform().daemon();
@@ -72,7 +76,7 @@ public final class NodeTiering {
   }
 
   private SegmentUploads uploads(RemoteTier remote) {
-    return new SegmentUploads(parts.shared(), remote.store, host::isStopped);
+    return new SegmentUploads(parts.shared(), remote.store, watch, host::isStopped);
   }
 
   /// Uploads the output of a rewrite. Blocks.
