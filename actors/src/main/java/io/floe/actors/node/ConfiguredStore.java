@@ -2,6 +2,7 @@ package io.floe.actors.node;
 
 import com.typesafe.config.Config;
 import io.floe.actors.tiering.TieringSettings;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The object store of a node's configuration, for commands that run without a node.
@@ -19,7 +20,7 @@ public final class ConfiguredStore {
   }
 
   /// Tries the store, and returns why that failed, or null.
-  public @Nullable String problem() {
-    return settings.storeProblem();
+  public @Nullable String problem(Consumer<String> warnings) {
+    return settings.storeProblem(warnings);
   }
 }

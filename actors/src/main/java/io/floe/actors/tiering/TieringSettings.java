@@ -8,10 +8,13 @@ import io.floe.storage.objects.ObjectStore;
 import io.floe.storage.objects.ObjectStoreException;
 import io.floe.storage.objects.S3Provider;
 import io.floe.storage.objects.S3Settings;
+import io.floe.storage.objects.StoreProbe;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.ServiceLoader;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// @param s3 null for a directory
 public record TieringSettings(
     String url, @Nullable S3Settings s3, PointWriter.Settings points, long cacheBytes) {
-  private static final String FILE = "file://";
   private static final String AWS_DEFAULT = "aws-default";
 
   /// Null if `floe.tiering.url` is empty.
@@ -33,7 +35,8 @@ public record TieringSettings(
       return null;
     }
     Config s3 = section.getConfig("s3");
-    if (url.startsWith(FILE + "/")) {
+    boolean isDirectory = FileUrl.parse(url) != null;
+    if (isDirectory) {
       if (Stream.of("endpoint", "region", "credentials-file", "credentials")
               .anyMatch(key -> !s3.getString(key).isEmpty())
           || s3.getBoolean("path-style")) {
@@ -46,7 +49,7 @@ public record TieringSettings(
     }
     return new TieringSettings(
         url,
-        url.startsWith(FILE) ? null : s3(url, s3),
+        isDirectory ? null : s3(url, s3),
         new PointWriter.Settings(
             section.getDuration("interval").toMillis(),
             section.getInt("points-kept"),
@@ -87,14 +90,20 @@ public record TieringSettings(
   /// Makes no request.
   public ObjectStore openStore() {
     return s3 == null
-        ? new DirectoryObjectStore(Path.of(url.substring(FILE.length())))
+        ? new DirectoryObjectStore(Objects.requireNonNull(FileUrl.parse(url)).directory())
         : ServiceLoader.load(S3Provider.class).findFirst().orElseThrow().open(s3);
   }
 
-  /// Lists the store once, and returns why that failed, or null.
-  public @Nullable String storeProblem() {
+  /// Tries every request that a node needs, and returns why one failed, or null.
+  public @Nullable String storeProblem(Consumer<String> warnings) {
     try (ObjectStore store = openStore()) {
       store.list(ObjectKey.MARKERS, (_, _) -> {});
+      StoreProbe.run(store);
+      if (store.keepsDeletedObjects()) {
+        warnings.accept(
+            "the bucket is versioned, so deleted objects stay until a lifecycle rule expires"
+                + " noncurrent versions and delete markers; see docs/operating/object-stores.md");
+      }
       return null;
     } catch (ObjectStoreException e) {
       return e.getMessage();

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import io.floe.storage.objects.ObjectBody;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +48,28 @@ final class TieringSettingsTest {
 
   @Test
   void namesADirectoryThatDoesNotExist(@TempDir Path directory) {
-    assertThat(of("url = \"file://" + directory + "\"").storeProblem()).isNull();
-    assertThat(of("url = \"file://" + directory + "/missing\"").storeProblem()).contains("missing");
+    assertThat(of("url = \"file://" + directory + "\"").storeProblem(_ -> {})).isNull();
+    assertThat(of("url = \"file://" + directory + "/missing\"").storeProblem(_ -> {}))
+        .contains("missing");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "file://, my%20store, my store",
+    "file://, my store, my store",
+    "file://localhost, a+b/, a+b",
+    "file:, 100%25, 100%",
+    "file://, 100%, 100%",
+    "file://, old%20name, old%20name"
+  })
+  void findsTheDirectoryOfAUrl(String start, String path, String name, @TempDir Path directory)
+      throws Exception {
+    Path store = Files.createDirectory(directory.resolve(name));
+
+    of("url = \"" + start + directory + "/" + path + "\"")
+        .openStore()
+        .put("a", ObjectBody.of(new byte[1]));
+
+    assertThat(store.resolve("a")).exists();
   }
 }

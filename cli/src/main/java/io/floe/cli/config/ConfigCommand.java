@@ -9,6 +9,7 @@ import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.ExitCodes;
 import io.floe.cli.output.Json;
 import io.floe.cli.output.StandardOutput;
+import io.floe.cli.output.Terminal;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -31,7 +32,8 @@ public final class ConfigCommand {
       name = "check",
       description =
           "Validate the configuration as 'floe start' does, and show each value with its origin."
-              + " Starts nothing and writes nothing. It lists the object store, if there is one.",
+              + " Starts nothing. If there is an object store, it lists it, and writes, reads and"
+              + " deletes one small object.",
       sortOptions = false,
       footer = {
         "",
@@ -64,7 +66,10 @@ public final class ConfigCommand {
         print(configuration, out);
       }
       ConfiguredStore tiering = configuration.tiering();
-      String problem = tiering == null ? null : tiering.problem();
+      String problem =
+          tiering == null
+              ? null
+              : tiering.problem(text -> Terminal.standardError().warn("floe.tiering: " + text));
       if (problem != null) {
         throw CommandFailure.usage("floe.tiering: the object store cannot be used: " + problem);
       }
