@@ -11,6 +11,7 @@ import com.typesafe.config.ConfigResolver;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import io.floe.cli.config.Setting.Source;
+import io.floe.model.SettingText;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -297,7 +298,9 @@ final class ConfigFile {
     public @Nullable ConfigValue lookup(String path) {
       // In an included file, the path begins with the section of the include.
       String value = environment.get(path.substring(path.lastIndexOf('.') + 1));
-      return value == null ? null : ConfigValueFactory.fromAnyRef(value);
+      return value == null
+          ? null
+          : ConfigValueFactory.fromAnyRef(SettingText.plainUnlessFile(value));
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.floe.actors.node.NodeConfig;
 import io.floe.cli.config.Setting.Source;
 import io.floe.http.HttpSettings;
 import io.floe.model.InvalidSettingsException;
+import io.floe.model.SettingText;
 import io.floe.model.Spelling;
 import io.floe.security.SecurityCheck;
 import io.floe.security.settings.ListenerSecurity.Protocol;
@@ -18,6 +19,7 @@ import io.floe.server.ServerSettings;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,10 +66,13 @@ final class ConfigurationLoader {
   /// @throws InvalidConfigurationException with all mistakes
   static NodeConfiguration load(
       NodeOptions options,
-      Map<String, String> environment,
+      Map<String, String> variables,
       Properties properties,
       Consumer<String> warnings,
       Consumer<ServerSettings> beforeSecurity) {
+    // The first name of an environment file may carry the file's byte order mark.
+    Map<String, String> environment = new HashMap<>(variables);
+    variables.forEach((name, value) -> environment.putIfAbsent(name.replace("\ufeff", ""), value));
     ConfigurationLoader loader = new ConfigurationLoader();
     Path file = options.file == null ? fileIn(environment) : options.file;
     try {
@@ -98,7 +103,7 @@ final class ConfigurationLoader {
   }
 
   private static @Nullable Path fileIn(Map<String, String> environment) {
-    String name = environment.getOrDefault(FILE_VARIABLE, "").strip();
+    String name = SettingText.plain(environment.getOrDefault(FILE_VARIABLE, ""));
     return name.isEmpty() ? null : path(FILE_VARIABLE, name);
   }
 
@@ -128,7 +133,10 @@ final class ConfigurationLoader {
     }
     String dataDir = environment.get(DATA_DIR_VARIABLE);
     if (dataDir != null) {
-      addDefaultDataDir(path(DATA_DIR_VARIABLE, dataDir).toAbsolutePath().normalize());
+      addDefaultDataDir(
+          path(DATA_DIR_VARIABLE, SettingText.plainUnlessFile(dataDir))
+              .toAbsolutePath()
+              .normalize());
     }
   }
 

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import io.floe.cli.config.Setting.Source;
+import io.floe.model.SettingText;
 import io.floe.model.Spelling;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,12 +16,17 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the sources whose values are plain text: `--set`, variables and system properties.
 final class TextSources {
   /// A bare `FLOE_` would collide with the variables that Kubernetes sets for a Service named floe.
   static final String VARIABLE_PREFIX = "FLOE_SET_";
+
+  private static final Pattern ESCAPED = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"");
+  private static final Pattern CURLY_QUOTES =
+      Pattern.compile("(?s)[\u2018\u201c\u201e].*[\u2019\u201c\u201d]");
 
   private final KnownKeys known;
   private final Findings findings;
@@ -36,7 +42,7 @@ final class TextSources {
     overrides.forEach(
         (name, text) -> {
           try {
-            String key = ConfigUtil.joinPath(ConfigUtil.splitPath(name));
+            String key = ConfigUtil.joinPath(ConfigUtil.splitPath(name.strip()));
             all.addAll(0, parse(key, text, Source.SET, "--set " + name));
           } catch (ConfigException e) {
             findings.mistake("--set " + name + ": is no setting's name");
@@ -147,7 +153,12 @@ final class TextSources {
     }
   }
 
-  private List<Setting> parse(String key, String text, Source source, String origin) {
+  private List<Setting> parse(String key, String written, Source source, String origin) {
+    String text = unquoted(written);
+    if (CURLY_QUOTES.matcher(text).matches()) {
+      findings.mistake(origin + ": only plain quotes (\" or ') enclose a value");
+      return List.of();
+    }
     // An IPv6 address begins with a bracket too, but ends with its port.
     boolean isStructured = text.startsWith("{") || (text.startsWith("[") && !isAddress(text));
     // A string reads as number, boolean, size or duration where one is wanted.
@@ -162,6 +173,18 @@ final class TextSources {
       return List.of();
     }
     return new Setting(key, value, source, origin).leaves();
+  }
+
+  /// Double quotes may hold the escapes that `floe config check` prints.
+  private static String unquoted(String text) {
+    if (text.contains("\\") && ESCAPED.matcher(text.strip()).matches()) {
+      try {
+        return ConfigFactory.parseString("it = " + text.strip()).getString("it");
+      } catch (ConfigException _) {
+        // The backslash is part of the value, as in the principal "User:CN=a\, Inc.".
+      }
+    }
+    return SettingText.plainUnlessFile(text);
   }
 
   private static boolean isAddress(String text) {

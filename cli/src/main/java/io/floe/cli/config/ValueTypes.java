@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import io.floe.cli.options.Durations;
+import io.floe.model.SettingText;
 import io.floe.security.settings.PrincipalList;
 import java.util.Arrays;
 import java.util.Locale;
@@ -117,6 +118,7 @@ final class ValueTypes {
       return ConfigValueFactory.fromIterable(
           Arrays.stream(text(value).split(",", -1))
               .map(String::strip)
+              .map(SettingText::plainUnlessFile)
               .filter(each -> !each.isEmpty())
               .toList());
     }

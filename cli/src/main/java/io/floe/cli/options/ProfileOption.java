@@ -3,6 +3,7 @@ package io.floe.cli.options;
 import io.floe.adminclient.Profile;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.Terminal;
+import io.floe.model.SettingText;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -26,7 +27,8 @@ public final class ProfileOption {
   /// Reads the file once, since it may be a pipe. An empty name means no profile.
   public Profile get() {
     if (loaded == null) {
-      String name = file == null ? System.getenv().getOrDefault(VARIABLE, "") : file;
+      String name =
+          file == null ? SettingText.plain(System.getenv().getOrDefault(VARIABLE, "")) : file;
       loaded = load(name);
     }
     return loaded;

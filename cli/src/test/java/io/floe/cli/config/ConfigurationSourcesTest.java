@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Options, `--set`, variables and properties: their precedence, their checks and the report.
 final class ConfigurationSourcesTest {
@@ -380,5 +382,55 @@ final class ConfigurationSourcesTest {
             """
             {"key":"%1$s","value":"(hidden)","source":"set","origin":"--set %1$s","changed":true}"""
                 .formatted(password));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\"r 1\"", "'r 1'", " \"r 1\"\r", "r 1\r", "\"r\\u00201\""})
+  void aValueMayHaveQuotesAndALineEnd(String value) {
+    String key = "floe.node.rack";
+    assertThat(check.config("--set", key + "=" + value).getString(key)).isEqualTo("r 1");
+    check.properties.setProperty(key, value);
+    assertThat(check.config().getString(key)).isEqualTo("r 1");
+    check.properties.clear();
+    check.environment.put("\ufeffFLOE_SET_NODE_RACK", value);
+    assertThat(check.config().getString(key)).isEqualTo("r 1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "\"c:4,d:5\"",
+        "\"c:4\", \"d:5\"",
+        "'[\"c:4\", \"d:5\"]'",
+        "\"[\\\"c:4\\\", \\\"d:5\\\"]\""
+      })
+  void aListMayHaveQuotes(String seeds) {
+    ServerSettings settings =
+        check.server(
+            "--set=floe.node.id = \"7\"", "--cluster=c:4", "--set=floe.cluster.seeds=" + seeds);
+
+    assertThat(settings.seeds()).map(HostPort::toString).containsExactly("c:4", "d:5");
+    assertThat(settings.nodeId()).isEqualTo(7);
+  }
+
+  @Test
+  void keepsOtherQuotesAndRefusesCurlyOnes() {
+    assertThat(check.config("--set=floe.node.rack='\"r\"'").getString("floe.node.rack"))
+        .isEqualTo("\"r\"");
+    assertThat(check.mistakes("--set=floe.node.rack=\u201cr\u201d"))
+        .containsExactly("--set floe.node.rack: only plain quotes (\" or ') enclose a value");
+  }
+
+  @Test
+  void theOtherVariablesMayComeFromAnEnvironmentFile() throws IOException {
+    check.environment.put("FLOE_CONFIG", "\"" + file("floe.node.rack = ${ZONE}\"-1\"") + "\"\r");
+    check.environment.put("ZONE", "'west'\r");
+    check.environment.put("FLOE_DATA_DIR", dir.resolve("data") + "\r");
+
+    assertThat(check.config().getString("floe.node.rack")).isEqualTo("west-1");
+    assertThat(check.server().dataDir()).isEqualTo(dir.resolve("data"));
+
+    Path ofAnEarlierRelease = Files.createDirectory(dir.resolve("data\r"));
+    assertThat(check.server().dataDir()).isEqualTo(ofAnEarlierRelease);
   }
 }

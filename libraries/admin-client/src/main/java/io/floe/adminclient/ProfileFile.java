@@ -1,6 +1,7 @@
 package io.floe.adminclient;
 
 import io.floe.adminclient.RemoteException.Kind;
+import io.floe.model.SettingText;
 import io.floe.model.TextEncoding;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,12 +19,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.regex.Pattern;
 
 /// The settings in a properties file, and the line of each.
 ///
 /// Errors: [RemoteException] of kind INVALID, which quotes nothing from the file.
 final class ProfileFile {
   private static final int BYTES_MAX = 1 << 20;
+
+  /// Settings in which enclosing quotes cannot be part of the value, as they can in a password.
+  private static final Pattern NEVER_QUOTED =
+      Pattern.compile(
+          "bootstrap\\.servers|security\\.protocol|(ssl|sasl)\\.(?!.*(password|secret)).*");
 
   private final Path path;
   private final Map<String, String> values = new LinkedHashMap<>();
@@ -69,7 +76,8 @@ final class ProfileFile {
           "line " + lineNumber + ": a \\u escape is malformed; write a backslash as \\\\");
     }
     for (String key : one.stringPropertyNames()) {
-      values.put(key, one.getProperty(key).strip());
+      String value = one.getProperty(key).strip();
+      values.put(key, NEVER_QUOTED.matcher(key).matches() ? SettingText.plain(value) : value);
       lineNumbers.put(key, lineNumber);
     }
   }

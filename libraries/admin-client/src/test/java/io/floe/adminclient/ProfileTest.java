@@ -180,4 +180,23 @@ final class ProfileTest {
         .hasMessageContainingAll("p.properties: ", cause)
         .hasMessageNotContaining("MARKER");
   }
+
+  @Test
+  void removesQuotesThatCannotBePartOfTheValue() throws IOException {
+    Profile profile =
+        load(
+            """
+            bootstrap.servers="a:1,b:2"
+            security.protocol="SASL_PLAINTEXT"
+            sasl.mechanism='SCRAM-SHA-512'
+            sasl.jaas.config='%s required username="zoe" password="x";'
+            ssl.key.password="quoted"
+            """
+                .formatted(MODULE));
+
+    assertThat(profile.bootstrapServers()).isEqualTo("a:1,b:2");
+    assertThat(Objects.requireNonNull(profile.security()).user()).isEqualTo("zoe");
+    assertThat(ProfileFile.read(dir.resolve("p.properties")).values())
+        .containsEntry("ssl.key.password", "\"quoted\"");
+  }
 }
