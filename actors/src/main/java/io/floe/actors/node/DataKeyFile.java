@@ -1,10 +1,10 @@
 package io.floe.actors.node;
 
+import io.floe.model.TextEncoding;
 import io.floe.security.tls.Reloader;
 import io.floe.transport.Authentication;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -72,8 +72,10 @@ final class DataKeyFile implements AutoCloseable {
     }
   }
 
+  /// Malformed text is no error here: it is a single key.
   private static List<String> lines(byte[] bytes) {
-    return new String(bytes, StandardCharsets.ISO_8859_1)
+    return new String(bytes, TextEncoding.detect(bytes).charset())
+        .replace("\ufeff", "")
         .lines()
         .map(String::strip)
         .filter(line -> !line.isEmpty())

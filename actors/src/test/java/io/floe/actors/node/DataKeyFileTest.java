@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.floe.transport.Authentication;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,5 +72,15 @@ final class DataKeyFileTest {
         .hasMessageEndingWith("has a key 2 that is not Base64");
     assertThatThrownBy(() -> open("floe-keys\n" + line("short")))
         .hasMessageEndingWith("has a key 1 of 5 bytes, at least 16 are needed");
+  }
+
+  @Test
+  void readsAKeyListWithAByteOrderMark() throws IOException {
+    for (String charset : List.of("UTF-8", "UTF-16LE")) {
+      byte[] saved = ("\ufefffloe-keys\r\n" + line(TWO)).getBytes(Charset.forName(charset));
+      open(new String(saved, StandardCharsets.ISO_8859_1)).close();
+    }
+
+    assertThat(signingKeys).containsExactly(TWO, TWO);
   }
 }

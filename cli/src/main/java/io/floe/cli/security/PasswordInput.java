@@ -1,10 +1,10 @@
 package io.floe.cli.security;
 
 import io.floe.cli.output.CommandFailure;
+import io.floe.model.TextEncoding;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -13,6 +13,9 @@ import picocli.CommandLine.Option;
 /// Where a new password comes from. It is never an argument, which other users could see.
 final class PasswordInput {
   private static final int BYTES_MAX = 1024;
+
+  /// With a byte order mark and CRLF, in the widest encoding.
+  private static final int INPUT_BYTES_MAX = 4 * (BYTES_MAX + 3);
 
   @Option(
       names = "--password-stdin",
@@ -26,12 +29,11 @@ final class PasswordInput {
   /// The input's only line, without its line break.
   static String read(InputStream input) {
     try {
-      byte[] bytes = input.readNBytes(BYTES_MAX + "\r\n".length() + 1);
-      if (bytes.length > BYTES_MAX + "\r\n".length()) {
+      byte[] bytes = input.readNBytes(INPUT_BYTES_MAX + 1);
+      if (bytes.length > INPUT_BYTES_MAX) {
         throw tooLong();
       }
-      String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-      return checked(text.replaceFirst("\r?\n\\z", ""));
+      return checked(TextEncoding.decode(bytes).replaceFirst("(\r\n?|\n)\\z", ""));
     } catch (CharacterCodingException _) {
       throw CommandFailure.usage("the password is not UTF-8 text");
     } catch (IOException e) {

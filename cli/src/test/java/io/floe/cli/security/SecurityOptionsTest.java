@@ -8,6 +8,7 @@ import io.floe.cli.output.CommandFailure;
 import io.floe.model.security.Acl;
 import io.floe.model.security.Permission;
 import java.io.ByteArrayInputStream;
+import java.nio.charset.Charset;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -108,5 +109,14 @@ final class SecurityOptionsTest {
     assertThatThrownBy(command::run)
         .isInstanceOf(CommandFailure.class)
         .hasMessageContaining(reason);
+  }
+
+  @Test
+  void aPasswordLosesItsByteOrderMark() {
+    for (String charset : List.of("UTF-8", "UTF-16LE")) {
+      byte[] piped = "\ufeff\"é\"\r\n".getBytes(Charset.forName(charset));
+
+      assertThat(PasswordInput.read(new ByteArrayInputStream(piped))).isEqualTo("\"é\"");
+    }
   }
 }

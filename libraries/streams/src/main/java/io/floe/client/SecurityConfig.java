@@ -2,6 +2,7 @@ package io.floe.client;
 
 import com.typesafe.config.Config;
 import io.floe.api.tls.TlsFiles;
+import io.floe.model.TextEncoding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +80,7 @@ final class SecurityConfig {
 
   private static String firstLine(Path file) {
     try {
-      return Files.readString(file).lines().findFirst().orElse("");
+      return TextEncoding.decode(Files.readAllBytes(file)).lines().findFirst().orElse("");
     } catch (IOException e) {
       throw new IllegalArgumentException("credentials: cannot read " + file + ": " + e, e);
     }

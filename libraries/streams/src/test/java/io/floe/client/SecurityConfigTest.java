@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,5 +75,17 @@ final class SecurityConfigTest {
                         () -> ClientSettings.create().connectTo("127.0.0.1:1", of(text)).close())
                     .withMessageContaining(cause)
                     .withMessageNotContaining("marker"));
+  }
+
+  @Test
+  void readsAPasswordFileAsWindowsSavesIt(@TempDir Path directory) throws Exception {
+    for (String charset : List.of("UTF-8", "UTF-16LE")) {
+      Path file =
+          Files.writeString(
+              directory.resolve("password"), "\ufeffmarker\r\n", Charset.forName(charset));
+
+      assertThat(of("credentials { user = a, password-file = \"" + file + "\" }").credentials())
+          .isEqualTo(Credentials.password("a", "marker"));
+    }
   }
 }

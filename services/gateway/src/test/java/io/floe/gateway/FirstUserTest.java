@@ -147,4 +147,13 @@ final class FirstUserTest {
         .hasMessageContainingAll("floe.security.first-user.password-file", problem)
         .hasMessageNotContaining("marker");
   }
+
+  @Test
+  void theByteOrderMarkAndTheLineEndAreNoPartOfThePassword() throws Exception {
+    Files.writeString(file(), "\ufeffsecret\r");
+    try (GatewayLog log = new GatewayLog();
+        SecuredNode node = start(log)) {
+      assertThat(login(node, "secret").user()).isSameAs(users(log).get("admin"));
+    }
+  }
 }

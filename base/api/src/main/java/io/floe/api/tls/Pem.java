@@ -1,5 +1,6 @@
 package io.floe.api.tls;
 
+import io.floe.model.TextEncoding;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -105,7 +106,7 @@ public final class Pem {
       throw new TlsFileException(file, "has " + blocks.size() + " private keys, but must have one");
     }
     // Also for an unencrypted key, so that a wrong path shows before the key is replaced.
-    byte[] password = passwordFile == null ? null : firstLine(read(passwordFile));
+    byte[] password = passwordFile == null ? null : read(passwordFile);
     Block block = blocks.get(0);
     if (block.label().equals(KEY)) {
       return decode(file, block);
@@ -115,7 +116,7 @@ public final class Pem {
           file, "the key is a block " + block.label() + ", but must be PKCS#8, PKCS#1 or SEC1");
     }
     try {
-      return KeyConversion.toPkcs8(file, block.text(), password);
+      return convert(file, block, password);
     } catch (NoClassDefFoundError e) {
       throw new TlsFileException(
           file,
@@ -124,6 +125,24 @@ public final class Pem {
               + " convert the key with: openssl pkcs8 -topk8 -nocrypt -in "
               + file
               + " -out NEW-FILE");
+    }
+  }
+
+  /// OpenSSL takes a byte order mark for a part of the password, so the bytes are tried first.
+  private static byte[] convert(Path file, Block block, byte @Nullable [] passwordFile) {
+    if (passwordFile == null) {
+      return KeyConversion.toPkcs8(file, block.text(), null);
+    }
+    byte[] raw = firstLine(passwordFile);
+    try {
+      return KeyConversion.toPkcs8(file, block.text(), raw);
+    } catch (TlsFileException e) {
+      String text = new String(passwordFile, TextEncoding.detect(passwordFile).charset());
+      byte[] decoded = firstLine(text.replace("\ufeff", "").getBytes(StandardCharsets.UTF_8));
+      if (Arrays.equals(decoded, raw)) {
+        throw e;
+      }
+      return KeyConversion.toPkcs8(file, block.text(), decoded);
     }
   }
 
@@ -167,7 +186,8 @@ public final class Pem {
 
   /// The blocks whose label ends with `kind`; at least one.
   private static List<Block> blocks(Path file, String kind) {
-    String text = new String(read(file), StandardCharsets.ISO_8859_1);
+    byte[] bytes = read(file);
+    String text = new String(bytes, TextEncoding.detect(bytes).charset());
     List<Block> found = new ArrayList<>();
     Matcher begin = BEGIN.matcher(text);
     int position = 0;

@@ -5,6 +5,7 @@ import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.SecurityAdmin.Precondition;
 import io.floe.api.admin.SecurityAdmin.UserChange;
+import io.floe.model.TextEncoding;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.security.SecurityRules;
 import io.floe.model.security.SecurityState;
@@ -12,9 +13,7 @@ import io.floe.model.security.UserRecord;
 import io.floe.security.settings.SecuritySettings;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -202,7 +201,7 @@ public final class FirstUser implements AutoCloseable {
       if (bytes.length > FILE_BYTES_MAX) {
         throw invalid(file, "has more than " + FILE_BYTES_MAX + " bytes");
       }
-      text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+      text = TextEncoding.decode(bytes);
     } catch (NoSuchFileException e) {
       throw invalid(file, "does not exist, and the cluster has no user yet");
     } catch (AccessDeniedException e) {
@@ -212,8 +211,8 @@ public final class FirstUser implements AutoCloseable {
     } catch (IOException e) {
       throw invalid(file, "cannot be read: " + e.getMessage());
     }
-    String password = text.replaceFirst("\r?\n\\z", "");
-    if (password.isEmpty() || password.lines().count() > 1 || password.endsWith("\n")) {
+    String password = text.replaceFirst("(\r\n?|\n)\\z", "");
+    if (password.isEmpty() || password.contains("\n") || password.contains("\r")) {
       throw invalid(file, "must hold the password on a single line");
     }
     return password;

@@ -1,6 +1,7 @@
 package io.floe.security.setup;
 
 import io.floe.model.FileTrees;
+import io.floe.model.TextEncoding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -125,7 +126,7 @@ public final class PrivateFiles {
 
   static String read(Path file) {
     try {
-      return Files.readString(file);
+      return TextEncoding.decode(Files.readAllBytes(file));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -92,7 +92,7 @@ public record SingleNodeDirectory(Path root) {
     Path kcat = root.resolve(ClientProfiles.ADMIN_KCAT_FILE);
     Path passwordFile = root.resolve(ClusterSecrets.PASSWORD_FILE);
     if (Files.exists(passwordFile)) {
-      String password = PrivateFiles.read(passwordFile).replaceFirst("\r?\n\\z", "");
+      String password = PrivateFiles.read(passwordFile).replaceFirst("(\r\n?|\n)\\z", "");
       if (isReset || !Files.exists(adminProfile())) {
         PrivateFiles.write(
             adminProfile(),

@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import io.floe.api.tls.Pem;
 import io.floe.api.tls.TlsFileException;
 import io.floe.api.tls.TlsFiles;
+import io.floe.model.TextEncoding;
 import io.floe.security.setup.PrivateFiles;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -142,7 +144,10 @@ final class KeyFormatsTest {
 
   @Test
   void withoutBouncyCastlePkcs8IsReadAndOtherFormatsNameTheLibrary() throws Exception {
-    URL[] api = {Pem.class.getProtectionDomain().getCodeSource().getLocation()};
+    URL[] api = {
+      Pem.class.getProtectionDomain().getCodeSource().getLocation(),
+      TextEncoding.class.getProtectionDomain().getCodeSource().getLocation()
+    };
     Path sec1 = file(directory, convert(ec, "pkey -traditional", password));
     try (URLClassLoader loader = new URLClassLoader(api, ClassLoader.getPlatformClassLoader())) {
       Method read =
@@ -156,5 +161,23 @@ final class KeyFormatsTest {
           .cause()
           .hasMessageContaining("needs org.bouncycastle:bcpkix-jdk18on");
     }
+  }
+
+  @Test
+  void readsAKeyAndItsPasswordAsWindowsSavesThem() throws Exception {
+    String text = convert(ec, "pkcs8 -topk8", password);
+    for (String name : List.of("UTF-8", "UTF-16LE")) {
+      Charset charset = Charset.forName(name);
+      Path key = Files.writeString(directory.resolve("key-" + name), "\ufeff" + text, charset);
+      Path saved =
+          Files.writeString(directory.resolve(name), "\ufeff" + PASSWORD + "\r\n", charset);
+
+      assertThat(Pem.key(key, saved, ec.certificate()).getAlgorithm()).isEqualTo("EC");
+    }
+
+    Path marked = file(directory, "\ufeff" + PASSWORD);
+    Path encryptedWithTheMark = file(directory, convert(ec, "pkcs8 -topk8", marked));
+    assertThat(Pem.key(encryptedWithTheMark, marked, ec.certificate()).getAlgorithm())
+        .isEqualTo("EC");
   }
 }
