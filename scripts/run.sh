@@ -13,6 +13,18 @@ fail() {
   exit 1
 }
 
+# Removes what an environment file leaves around the value of variable $1: a CR, and a pair of quotes.
+make_plain() {
+  local value=${!1:-}
+  value=${value%$'\r'}
+  case $value in \"*\" | \'*\') value=${value:1:${#value}-2} ;; esac
+  [[ $value == "${!1:-}" ]] || printf -v "$1" %s "$value"
+}
+
+make_plain FLOE_JAVA_HOME
+make_plain FLOE_JAVA_OPTS
+make_plain FLOE_CLASSPATH
+
 # Sets COMMAND_NAME to the first argument that is not an option.
 find_command_name() {
   for COMMAND_NAME in "${@:-}"; do

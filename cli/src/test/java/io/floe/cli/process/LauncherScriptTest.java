@@ -255,6 +255,18 @@ final class LauncherScriptTest {
   }
 
   @Test
+  void takesVariablesAsAnEnvironmentFileLeavesThem() throws Exception {
+    Map<String, String> environment =
+        Map.of(
+            "FLOE_JAVA_HOME", jdk + "\r",
+            "FLOE_JAVA_OPTS", "\"-Xmx1g -Da=b\"\r",
+            "FLOE_CLASSPATH", "'x.jar'");
+
+    assertThat(start(environment, "doctor").result().out())
+        .contains(" -Xmx1g -Da=b -cp ", ":x.jar io.floe");
+  }
+
+  @Test
   void distRefusesWrongArgumentsBeforeItBuilds() throws Exception {
     assertThat(floe("dist", "--out"))
         .isEqualTo(new Result(2, "", "floe: --out needs a directory\nTry 'floe dist --help'.\n"));
