@@ -68,6 +68,13 @@ public final class NodeLogging {
     this.levels = new LogLevels(context, System::currentTimeMillis, this::announce);
     this.standardError =
         new LineStream(line -> limit(event(Level.WARN, "stderr", line, null, Map.of())));
+    // At DEBUG these write records, session tokens and the keys from STS, so they inherit no level.
+    for (String name : List.of("wire", "headers")) {
+      Logger http = context.getLogger("org.apache.hc.client5.http." + name);
+      if (http.getLevel() == null) {
+        http.setLevel(Level.WARN);
+      }
+    }
     settings
         .levels()
         .forEach((name, level) -> context.getLogger(name).setLevel(Level.valueOf(level)));

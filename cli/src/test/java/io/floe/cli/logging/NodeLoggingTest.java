@@ -44,6 +44,17 @@ final class NodeLoggingTest {
   }
 
   @Test
+  void debuggingAllLibrariesLogsNoBytesOfRequestsToTheObjectStore() {
+    install(true, 0).levels().set("ROOT", "debug", null, "a test");
+
+    context.getLogger("org.apache.hc.client5.http.wire").debug("SecretAccessKey");
+    context.getLogger("org.apache.hc.client5.http.headers").debug("X-Amz-Security-Token");
+    context.getLogger("org.apache.hc.client5.http.impl").debug("connecting");
+
+    assertThat(out.toString(UTF_8)).contains("connecting").doesNotContain("Secret", "Token");
+  }
+
+  @Test
   void writesAnyTextAsOneObjectWhosePairsReplaceNoFixedField() {
     install(true, 0).setNodeId(7);
 
@@ -151,7 +162,10 @@ final class NodeLoggingTest {
     now.set(5_000);
     levels.expire();
     assertThat(logger.getEffectiveLevel()).isEqualTo(ch.qos.logback.classic.Level.INFO);
-    assertThat(levels.list()).map(LogLevel::logger).containsExactly("ROOT", "io.floe");
+    assertThat(levels.list())
+        .map(LogLevel::logger)
+        .contains("ROOT", "io.floe")
+        .doesNotContain("io.floe.gateway");
     assertThat(causes).containsExactly("first", "second", "expired");
   }
 
