@@ -74,9 +74,17 @@ tiering:
   # Empty: AWS.
   endpoint: ""
   pathStyle: false
-  # A Secret whose entry "credentials" has the format of ~/.aws/credentials. Empty: the AWS SDK
-  # searches the environment, and the pod's and the machine's identity.
+  # A Secret whose entry "credentials" has the format of ~/.aws/credentials. Empty: the keys in
+  # extraEnv, or else the role of the service account, or else the role of the machine.
   credentialsSecret: ""
+
+serviceAccount:
+  # Whether the chart creates the pods' service account.
+  create: false
+  # Empty: the name of the other objects if it is created, otherwise the namespace's default account.
+  name: ""
+  # Of the created account, such as eks.amazonaws.com/role-arn. Pods see a change when they restart.
+  annotations: {}
 
 seccomp:
   # Empty: RuntimeDefault, which usually blocks io_uring, so that nodes use file channels. Otherwise

@@ -9,6 +9,12 @@
 {{ include "floe.name" . }}-headless.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end -}}
 
+{{/* Empty for the namespace's default account. */}}
+{{- define "floe.serviceAccountName" -}}
+{{- $account := .Values.serviceAccount | default dict -}}
+{{- $account.name | default (ternary (include "floe.name" .) "" (not (empty $account.create))) -}}
+{{- end -}}
+
 {{- define "floe.selectorLabels" -}}
 app.kubernetes.io/name: floe
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
@@ -122,6 +128,9 @@ ignores the disruption budget. So an update is safe exactly if no ready pod is a
 {{- end -}}
 {{- if and .Values.podMonitor.enabled (ne (empty .Values.security.secret) (empty .Values.podMonitor.credentialsSecret)) -}}
 {{- fail "podMonitor.credentialsSecret and security.secret need each other: metrics have a login exactly when security is on" -}}
+{{- end -}}
+{{- if and (.Values.serviceAccount).annotations (not (.Values.serviceAccount).create) -}}
+{{- fail "serviceAccount.annotations needs serviceAccount.create=true: the chart does not change an existing account" -}}
 {{- end -}}
 {{- with .Values.external -}}
 {{- if and .enabled $.Values.security.secret (not .host) -}}

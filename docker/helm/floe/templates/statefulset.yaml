@@ -30,6 +30,9 @@ spec:
         {{- merge (dict "checksum/config" (include "floe.files" . | sha256sum)) .Values.podAnnotations | toYaml | nindent 8 }}
     spec:
       terminationGracePeriodSeconds: 30
+      {{- with include "floe.serviceAccountName" . }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       automountServiceAccountToken: false
       # A Service named floe-set would otherwise define FLOE_SET_ variables.
       enableServiceLinks: false

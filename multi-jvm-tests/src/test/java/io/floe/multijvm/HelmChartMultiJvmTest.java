@@ -224,6 +224,31 @@ final class HelmChartMultiJvmTest {
   }
 
   @Test
+  void runsThePodsWithACreatedOrAnExistingServiceAccount() throws Exception {
+    HelmChart created =
+        HelmChart.render(
+            "serviceAccount: {create: true, annotations: {eks.amazonaws.com/role-arn: 'arn:role'}}");
+    assertFields(
+        created.get("ServiceAccount/floe"),
+        "/metadata/namespace=logs",
+        "/metadata/annotations/eks.amazonaws.com~1role-arn=arn:role");
+    assertFields(created.podTemplate(), "/spec/serviceAccountName=floe");
+    assertThat(HelmChart.render("serviceAccount: {create: true, name: own}").names())
+        .contains("ServiceAccount/own");
+
+    HelmChart existing = HelmChart.render("serviceAccount: {name: own}");
+    assertThat(existing.names()).noneMatch(name -> name.startsWith("ServiceAccount"));
+    assertFields(existing.podTemplate(), "/spec/serviceAccountName=own");
+
+    // What `--reuse-values` makes of an older release's values.
+    JsonNode earlier = HelmChart.render("serviceAccount: null").podTemplate();
+    assertThat(earlier).isEqualTo(HelmChart.render("").podTemplate());
+    assertThat(earlier.path("spec").has("serviceAccountName")).isFalse();
+    assertThat(HelmChart.helm("serviceAccount: {annotations: {a: b}}", "template", "floe").err())
+        .contains("serviceAccount.annotations needs serviceAccount.create=true");
+  }
+
+  @Test
   void refusesValuesThatCannotWork() throws Exception {
     Map<String, String> refusals =
         Map.of(
