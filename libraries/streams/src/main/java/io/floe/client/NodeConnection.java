@@ -269,6 +269,10 @@ final class NodeConnection {
           // A cluster with such a node has no transactions, so both levels read the same.
           request = read.withoutIsolation();
         }
+        if (node.version() < Wire.SHARE_RETURN_SINCE
+            && request instanceof Request.ShareAcknowledge acknowledge) {
+          request = acknowledge.withoutReturns();
+        }
         Frame frame = RequestCodec.encode(next.correlation(), request);
         int bytes = frame.sizeBytes() - Wire.LENGTH_BYTES;
         if (next.request() instanceof Request.CheckTopic && node.version() < Wire.SECURITY_SINCE) {

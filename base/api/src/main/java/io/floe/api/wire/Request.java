@@ -184,6 +184,21 @@ public sealed interface Request {
     public ShareAcknowledge {
       acknowledgements = List.copyOf(acknowledgements);
     }
+
+    /// For a node before [Wire#SHARE_RETURN_SINCE], which can only release the records.
+    public ShareAcknowledge withoutReturns() {
+      return new ShareAcknowledge(
+          session,
+          partition,
+          acknowledgements.stream()
+              .map(
+                  each ->
+                      each.type() == Acknowledgement.Type.RETURN
+                          ? new Acknowledgement(
+                              each.firstOffset(), each.lastOffset(), Acknowledgement.Type.RELEASE)
+                          : each)
+              .toList());
+    }
   }
 
   /// Releases the session's locks and ends its waits. Answered by [Reply.Pong].

@@ -21,7 +21,8 @@ final class ShareFields {
     Acknowledgement.Type.ACCEPT,
     Acknowledgement.Type.RELEASE,
     Acknowledgement.Type.REJECT,
-    Acknowledgement.Type.RENEW
+    Acknowledgement.Type.RENEW,
+    Acknowledgement.Type.RETURN
   };
 
   private ShareFields() {}

@@ -129,6 +129,8 @@ final class WireCodecTest {
                   new Acknowledgement(3, 3, Acknowledgement.Type.RELEASE),
                   new Acknowledgement(4, 4, Acknowledgement.Type.REJECT),
                   new Acknowledgement(5, 5, Acknowledgement.Type.RENEW))),
+          new Request.ShareAcknowledge(
+              2, PARTITION, List.of(new Acknowledgement(6, 6, Acknowledgement.Type.RETURN))),
           new Request.ShareClose(2));
 
   private static final List<Reply> SHARE_REPLIES =
@@ -269,6 +271,7 @@ final class WireCodecTest {
                 + "0000000000000003000000000000000301"
                 + "0000000000000004000000000000000402"
                 + "0000000000000005000000000000000503",
+            "000000324400000006" + place + "00000001" + "0000000000000006000000000000000604",
             "000000094500000006" + "00000002");
     assertThat(SHARE_REPLIES)
         .map(reply -> hex.formatHex(bytes(ReplyCodec.encode(6, reply))))
