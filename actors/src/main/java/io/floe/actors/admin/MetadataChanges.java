@@ -57,8 +57,11 @@ final class MetadataChanges {
   private final NodeView node;
   private final MetadataQuorum quorum;
   private final boolean hasObjectStore;
+  private final QueueDurability queues;
 
-  MetadataChanges(NodeView node, MetadataQuorum quorum, boolean hasObjectStore) {
+  MetadataChanges(
+      NodeView node, MetadataQuorum quorum, boolean hasObjectStore, QueueDurability queues) {
+    this.queues = queues;
     this.hasObjectStore = hasObjectStore;
     this.node = node;
     this.quorum = quorum;
@@ -159,7 +162,9 @@ final class MetadataChanges {
             changes(change.configs()),
             change.replicationFactor());
     Refusal refusal = MinInsyncPolicy.refusal(node.metadata().get(), alter);
-    return refusal == null ? run(alter, validateOnly) : completedStage(result(refusal));
+    return refusal == null
+        ? queues.alterTopic(node.metadata().get(), change, () -> run(alter, validateOnly))
+        : completedStage(result(refusal));
   }
 
   CompletionStage<AdminResult> assignReplicas(
@@ -213,7 +218,10 @@ final class MetadataChanges {
           new MetadataCommand.ConfigChange(
               name, value == null ? null : BrokerSettingRules.normalized(level, name, value)));
     }
-    return run(new MetadataCommand.AlterBrokerSettings(target, changes), validateOnly);
+    var alter = new MetadataCommand.AlterBrokerSettings(target, changes);
+    return target == null
+        ? queues.alterDefaults(node.metadata().get(), updates, () -> run(alter, validateOnly))
+        : run(alter, validateOnly);
   }
 
   CompletionStage<AdminResult> setDraining(

@@ -26,6 +26,7 @@ import io.floe.api.admin.TopicSpec;
 import io.floe.api.admin.TrimResult;
 import io.floe.api.admin.UpgradeStatus;
 import io.floe.api.admin.VerificationReport;
+import io.floe.api.group.Groups;
 import io.floe.api.health.Findings;
 import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.PartitionLog;
@@ -66,6 +67,7 @@ public final class NodeAdmin implements Admin {
   private final NodeView node;
   private final MetadataQuorum quorum;
   private final ReplicationOperations replication;
+  private final QueueDurability queues = new QueueDurability();
   private final MetadataChanges changes;
   private final RecordDeletions deletions;
   private final Upgrades upgrades;
@@ -93,7 +95,7 @@ public final class NodeAdmin implements Admin {
     this.node = node;
     this.quorum = quorum;
     this.replication = replication;
-    changes = new MetadataChanges(node, quorum, tiering.isConfigured());
+    changes = new MetadataChanges(node, quorum, tiering.isConfigured(), queues);
     upgrades = new Upgrades(node, quorum);
     quorumChanges = new QuorumChanges(node, quorum);
     moves = new Moves(node, replication);
@@ -130,6 +132,11 @@ public final class NodeAdmin implements Admin {
         refusals,
         tiering);
     NodeFindings.serve(peers, findings);
+  }
+
+  /// Sets the groups that are asked before a topic's durability is lowered.
+  public void provideGroups(Groups groups) {
+    queues.use(groups);
   }
 
   /// Proposes any command, without the checks of the typed operations. Tests use it to reach states

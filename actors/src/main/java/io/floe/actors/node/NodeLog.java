@@ -251,6 +251,7 @@ final class NodeLog implements LogService, Log {
   @Override
   public void provideGroups(Groups provided) {
     groups = provided;
+    admin.provideGroups(provided);
   }
 
   @Override

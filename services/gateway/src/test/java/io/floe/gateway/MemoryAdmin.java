@@ -53,7 +53,7 @@ public final class MemoryAdmin implements MetadataQuorum {
   private final GatewayLog log;
   private final Function<PartitionId, @Nullable MemoryPartition> partitions;
   private final Executor thread;
-  private final Admin admin;
+  private final NodeAdmin admin;
   private volatile NodeStatus said = NodeStatus.IN_ORDER;
   private volatile Phaser proposals = new Phaser(1);
 
@@ -76,7 +76,7 @@ public final class MemoryAdmin implements MetadataQuorum {
     admin = new NodeAdmin(node, this, replication);
   }
 
-  Admin admin() {
+  NodeAdmin admin() {
     return admin;
   }
 
