@@ -8,6 +8,7 @@ import io.floe.api.group.Membership;
 import io.floe.api.group.ShareGroups;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.share.AcquiredRecords;
+import io.floe.api.share.Backlog;
 import io.floe.api.share.ShareSession;
 import io.floe.model.PartitionId;
 import io.floe.model.security.Resource;
@@ -74,6 +75,11 @@ final class GuardedShareGroups implements ShareGroups {
         PartitionId partition, int recordsMax, boolean completesBatch, int bytesMax) {
       return mayRead(partition)
           .then(() -> session.acquire(partition, recordsMax, completesBatch, bytesMax));
+    }
+
+    @Override
+    public CompletionStage<Backlog> backlog(PartitionId partition, int recordsMax, int bytesMax) {
+      return mayRead(partition).then(() -> session.backlog(partition, recordsMax, bytesMax));
     }
 
     @Override

@@ -511,6 +511,9 @@ class GuardRulesTest {
           new Rule("ShareSession.acquire", a -> a.session.acquire(PARTITION, 1, false, 1))
               .needs(READ, GROUP)
               .needs(READ, TOPIC),
+          new Rule("ShareSession.backlog", a -> a.session.backlog(PARTITION, 1, 1))
+              .needs(READ, GROUP)
+              .needs(READ, TOPIC),
           new Rule("ShareSession.acknowledge", a -> a.session.acknowledge(PARTITION, List.of()))
               .needs(READ, GROUP)
               .needs(READ, TOPIC),

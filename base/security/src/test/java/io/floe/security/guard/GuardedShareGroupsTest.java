@@ -41,7 +41,7 @@ class GuardedShareGroupsTest {
   void aRightThatIsRevokedDuringAWaitAcquiresNothing(Resource remaining) {
     try (RecordingNode node = new RecordingNode(dataDir, "authorization.mode = enforce");
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
-      var request = new ShareFetch.Request(List.of(PARTITION), 1, false, 1, 60_000, false);
+      var request = new ShareFetch.Request(List.of(PARTITION), 1, false, 1, 1, 60_000, false);
       ShareFetch fetch = ShareFetch.start(open(node), request, timer);
       Runnable wake = (Runnable) node.arguments.get("ShareSession.await").get(1);
 

@@ -31,6 +31,7 @@ import io.floe.api.mirror.Mirrors;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Security;
 import io.floe.api.share.AcquiredRecords;
+import io.floe.api.share.Backlog;
 import io.floe.api.share.ShareSession;
 import io.floe.api.transaction.Transactions;
 import io.floe.model.NodeId;
@@ -131,6 +132,7 @@ final class RecordingNode implements LogService, AutoCloseable {
     results.put("ShareGroups.heartbeat", new Membership("m", 1, 1, null));
     results.put("ShareGroups.open", recording(ShareSession.class));
     results.put("ShareSession.acquire", AcquiredRecords.NONE);
+    results.put("ShareSession.backlog", Backlog.NONE);
     results.put("ShareSession.await", recording(PartitionLog.Wait.class));
     results.put("Groups.committed", Map.of());
     results.put("Groups.heartbeat", new Membership("m", 1, 1, null));

@@ -9,6 +9,7 @@ import io.floe.api.group.Membership;
 import io.floe.api.group.ShareGroups;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.share.AcquiredRecords;
+import io.floe.api.share.Backlog;
 import io.floe.api.share.ShareSession;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchBuilder;
@@ -88,6 +89,11 @@ public final class ScriptedShareGroups implements ShareGroups {
             ? CompletableFuture.completedStage(
                 numbered(nextOffset.getAndAdd(recordsMax), recordsMax))
             : acquisition;
+      }
+
+      @Override
+      public CompletionStage<Backlog> backlog(PartitionId partition, int recordsMax, int bytesMax) {
+        return CompletableFuture.completedStage(new Backlog(recordsMax, bytesMax));
       }
 
       @Override
