@@ -3390,7 +3390,7 @@ components:
         state:
           type: string
           enum: [active, idle, unknown]
-          description: "`idle` while no member reads the partition; `unknown` if its leader did not answer."
+          description: "`idle` while no member reads the partition; `unknown` if its leader did not answer or has not loaded the group's state."
         available: {type: integer, nullable: true, description: A member could acquire them now.}
         acquired: {type: integer, nullable: true, description: A member holds their lock.}
         delayed: {type: integer, nullable: true, description: They wait for their retry backoff.}
