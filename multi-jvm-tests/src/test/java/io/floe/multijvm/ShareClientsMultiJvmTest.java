@@ -166,14 +166,17 @@ final class ShareClientsMultiJvmTest {
   }
 
   @Test
-  void floeConsumeReleasesWhatAClosedPipeDidNotTake() throws Exception {
+  void floeConsumeGivesBackWhatAClosedPipeDidNotTake() throws Exception {
     // Longer than the next command's time limit, so that only a release frees the records.
     set("share.record.lock.duration.ms", "60000");
+    set("share.delivery.count.limit", "2");
     sendBatch("a:0", "b:1");
-    Commands.shell(
-            "\"$FLOE\" consume jobs --share-group %s -b %s | true"
-                .formatted(group, NODE.bootstrap()))
-        .ok();
+    for (int run = 0; run < 2; run++) {
+      Commands.shell(
+              "\"$FLOE\" consume jobs --share-group %s -b %s | true"
+                  .formatted(group, NODE.bootstrap()))
+          .ok();
+    }
     assertLeftWithLag(2);
     assertThat(consume("--count", "2").lines()).containsExactly("0", "1");
     assertLeftWithLag(0);

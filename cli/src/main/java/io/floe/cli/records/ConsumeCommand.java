@@ -78,8 +78,8 @@ public final class ConsumeCommand implements Runnable {
       names = "--share-group",
       paramLabel = "NAME",
       description =
-          "Join this share group, accept each record that was printed, and release the others on"
-              + " exit.")
+          "Join this share group, and accept each record that was printed. The others keep all"
+              + " their deliveries.")
   @Nullable String shareGroup;
 
   @Option(
@@ -150,8 +150,9 @@ public final class ConsumeCommand implements Runnable {
       end.stopBy(records::stop);
       RecordPrinter printer = new RecordPrinter(out, printedFields(), isJson);
       while (true) {
-        if (!records.hasBuffered()) {
-          // About to wait: whoever reads the pipe wants what is here.
+        // Before a wait, whoever reads the pipe wants what is here. A share group accepts each
+        // record on its own, so it must be known which ones a closed or full pipe has taken.
+        if (shareGroup != null || !records.hasBuffered()) {
           out.flush();
           records.processed();
         }

@@ -1,6 +1,7 @@
 package io.floe.adminclient;
 
 import io.floe.adminclient.RemoteException.Kind;
+import io.floe.api.group.ShareGroups;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,7 +15,7 @@ import org.apache.kafka.clients.admin.DescribeClusterOptions;
 ///
 /// Thread-safety: any thread. Errors: every method throws [RemoteException] and nothing else.
 public final class ClusterConnection implements AutoCloseable {
-  static final String CLIENT_ID = "floe-tool";
+  static final String CLIENT_ID = ShareGroups.TOOL_CLIENT_ID;
 
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
 

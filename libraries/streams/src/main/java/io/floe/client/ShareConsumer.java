@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// it is acknowledged. Delivery is at least once.
 ///
 /// The source acquires records only on demand, renews their locks, and releases what it still holds
-/// when it shuts down. [ShareSettings] bounds both.
+/// when it shuts down. [ShareSettings] bounds both. A record that it has acquired and not emitted
+/// is given back without using up a delivery.
 ///
 /// **Settings.** The group's configs decide where it starts (`share.auto.offset.reset`, by default
 /// the latest record) and whether it reads aborted transactions (`share.isolation.level`, by

@@ -40,6 +40,9 @@ final class ShareCore {
   /// faster, or the node cannot read the records.
   static final int EMPTY_FETCHES_MAX = 16;
 
+  /// How long a stopped source waits for its fetches, so that it can return their records.
+  static final long LAST_FETCHES_NANOS = 5_000_000_000L;
+
   /// @param fetchesMax fetches in flight, which bounds the bytes in the buffer
   record Limits(
       int unacknowledgedMax,
@@ -152,6 +155,7 @@ final class ShareCore {
   private long filledNanos;
   private long lastEmittedNanos;
   private long nextTickNanos = NEVER;
+  private long lastFetchesEndNanos = NEVER;
   private boolean hasDemand;
   private boolean isStopped;
   private boolean isShutdown;
@@ -283,7 +287,7 @@ final class ShareCore {
       if (!held.hasEnded && held.expiredNanos <= nowNanos) {
         held.locks.expire(List.of(held), nowNanos);
       }
-      if (!held.hasEnded) {
+      if (!held.hasEnded && held.decision == null) {
         emitted(held, nowNanos);
         return next;
       }
@@ -380,7 +384,7 @@ final class ShareCore {
       tickAt(held.renewalNanos);
     }
     if (isStopped) {
-      releaseBuffer(nowNanos);
+      returnBuffer(nowNanos);
     } else if (hasDemand) {
       hasDemand = false;
       effects.add(new Available());
@@ -490,8 +494,12 @@ final class ShareCore {
       effects.add(new Expired(partition, records));
     }
 
-    /// A buffered record is kept for as long as the stream makes progress. Otherwise a slow stream
-    /// would use up the deliveries of records that it has never seen.
+    @Override
+    public void returning(int records) {
+      decidedCount += records;
+    }
+
+    /// A buffered record is kept for as long as the stream makes progress.
     @Override
     public boolean mayRenew(HeldRecord record, long nowNanos) {
       long sinceNanos =
@@ -534,21 +542,25 @@ final class ShareCore {
 
   // ---- ending
 
-  /// Acquires no more, and releases the buffered records. The emitted ones are kept until each has
+  /// Acquires no more, and returns the buffered records. The emitted ones are kept until each has
   /// an outcome, or until [#shutdown].
   void stop(long nowNanos) {
     isStopped = true;
     List.copyOf(cursors.values()).forEach(this::drop);
-    releaseBuffer(nowNanos);
+    returnBuffer(nowNanos);
+    lastFetchesEndNanos = Math.min(lastFetchesEndNanos, nowNanos + LAST_FETCHES_NANOS);
     advance(nowNanos);
   }
 
-  private void releaseBuffer(long nowNanos) {
+  private void returnBuffer(long nowNanos) {
     List<HeldRecord> unseen =
-        buffer.stream().map(Buffered::held).filter(held -> !held.hasEnded).toList();
+        buffer.stream()
+            .map(Buffered::held)
+            .filter(held -> !held.hasEnded && held.decision == null)
+            .toList();
     buffer.clear();
     decidedCount += unseen.size();
-    unseen.forEach(held -> held.locks.decide(held, Acknowledgement.Type.RELEASE));
+    unseen.forEach(held -> held.locks.decide(held, Acknowledgement.Type.RETURN));
     unseen.forEach(held -> held.locks.flush(nowNanos));
   }
 
@@ -563,6 +575,10 @@ final class ShareCore {
     if (!isStopped) {
       startFetches(nowNanos);
     } else if (!isFinished && (isShutdown ? decidedCount : heldCount) == 0) {
+      if (fetches > 0 && nowNanos < lastFetchesEndNanos) {
+        tickAt(lastFetchesEndNanos);
+        return;
+      }
       isFinished = true;
       List.copyOf(sessions).forEach(this::end);
       effects.add(new Finished());

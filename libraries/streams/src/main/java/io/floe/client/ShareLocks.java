@@ -31,6 +31,9 @@ final class ShareLocks {
     void expired(TopicPartition partition, int records);
 
     boolean mayRenew(HeldRecord record, long nowNanos);
+
+    /// So many buffered records have got the decision to return them.
+    void returning(int records);
   }
 
   /// Why a request failed.
@@ -115,17 +118,19 @@ final class ShareLocks {
     return records;
   }
 
-  /// Ends expired locks and renews those that are due.
+  /// Ends expired locks, renews those that are due, and returns the buffered records whose locks
+  /// would expire.
   ///
   /// @return when to call this again, or [ShareCore#NEVER]
   long tick(long nowNanos) {
     expire(held.values(), nowNanos);
+    returnUnseen(nowNanos);
     List<HeldRecord> renewable = new ArrayList<>();
     boolean isDue = false;
     long nextNanos = ShareCore.NEVER;
     for (HeldRecord record : held.values()) {
       nextNanos = Math.min(nextNanos, record.expiredNanos);
-      if (record.renewalNanos == ShareCore.NEVER || !owner.mayRenew(record, nowNanos)) {
+      if (!isRenewable(record, nowNanos)) {
         continue;
       }
       if (record.renewalNanos <= nowNanos) {
@@ -144,6 +149,23 @@ final class ShareLocks {
       owner.send(new ShareCore.Acknowledge(this, together(renewable), true, nowNanos));
     }
     return nextNanos;
+  }
+
+  private boolean isRenewable(HeldRecord record, long nowNanos) {
+    return record.renewalNanos != ShareCore.NEVER && owner.mayRenew(record, nowNanos);
+  }
+
+  private void returnUnseen(long nowNanos) {
+    List<HeldRecord> unseen =
+        held.values().stream()
+            .filter(record -> record.emittedNanos < 0 && record.decision == null)
+            .filter(record -> !isRenewable(record, nowNanos))
+            .toList();
+    if (!unseen.isEmpty()) {
+      owner.returning(unseen.size());
+      unseen.forEach(record -> decide(record, Acknowledgement.Type.RETURN));
+      flush(nowNanos);
+    }
   }
 
   void expire(Collection<HeldRecord> candidates, long nowNanos) {

@@ -309,6 +309,25 @@ final class ShareConsumerTest {
 
   @ParameterizedTest
   @EnumSource
+  void recordsThatWereNeverEmittedKeepTheirDeliveries(Route route) {
+    queue(1);
+    write(20, 20);
+    // The second fetch brings two records, of which one stays in the buffer.
+    Consumer.DrainingControl<Done> first =
+        source(route)
+            .take(2)
+            .map(ShareMessage::accept)
+            .toMat(Acknowledger.sink(), Consumer::createDrainingControl)
+            .run(system);
+    get(first.isShutdown());
+
+    List<ShareMessage<String, String>> next = hold(source(route));
+    eventually(() -> next.size() == 18);
+    assertThat(next).map(ShareMessage::deliveryCount).containsOnly(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void aDrainAcknowledgesWhatWasEmittedAndReleasesTheRest(Route route) {
     queue(1, LOCK, "60000");
     write(200, 1);

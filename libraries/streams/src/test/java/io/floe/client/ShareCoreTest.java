@@ -4,6 +4,7 @@ import static io.floe.model.share.Acknowledgement.Type.ACCEPT;
 import static io.floe.model.share.Acknowledgement.Type.REJECT;
 import static io.floe.model.share.Acknowledgement.Type.RELEASE;
 import static io.floe.model.share.Acknowledgement.Type.RENEW;
+import static io.floe.model.share.Acknowledgement.Type.RETURN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.node.HostPort;
@@ -386,10 +387,10 @@ final class ShareCoreTest {
   }
 
   @Test
-  void aStopReleasesTheBufferAndWaitsForTheEmittedRecords() {
+  void aStopReturnsTheBufferAndWaitsForTheEmittedRecords() {
     List<HeldRecord> held = emit(2);
     core.stop(now);
-    confirm(range(2, 2, RELEASE));
+    confirm(range(2, 2, RETURN));
     pass(LOCK / 3);
     confirm(range(0, 1, RENEW));
     held.forEach(record -> core.acknowledge(record, ACCEPT, now));
@@ -403,7 +404,7 @@ final class ShareCoreTest {
   }
 
   @Test
-  void aShutdownWaitsOnlyForDecisionsAndReleasesALateFetch() {
+  void aShutdownWaitsOnlyForDecisionsAndReturnsALateFetch() {
     List<HeldRecord> held = emit(3);
     Fetch late = demand();
     core.acknowledge(held.get(0), ACCEPT, now);
@@ -412,11 +413,63 @@ final class ShareCoreTest {
     confirm(range(0, 0, ACCEPT));
     assertThat(take(ShareCore.Close.class)).isEmpty();
 
-    confirm(range(3, 4, RELEASE));
+    confirm(range(3, 4, RETURN));
 
     one(ShareCore.Close.class);
     one(ShareCore.Finished.class);
     core.acknowledge(held.get(1), ACCEPT, now);
     assertThat(outcome(held.get(1))).isEqualTo(Outcome.LOCK_LOST);
+  }
+
+  @Test
+  void aShutdownWaitsForAFetchInFlightToReturnItsRecords() {
+    route(A);
+    Fetch late = demand();
+    core.shutdown(now);
+    assertThat(take(ShareCore.Close.class)).isEmpty();
+
+    deliver(late, 1);
+    confirm(range(0, 0, RETURN));
+    one(ShareCore.Finished.class);
+  }
+
+  @Test
+  void aShutdownDoesNotWaitForEverForAFetch() {
+    route(A);
+    demand();
+    core.shutdown(now);
+
+    pass(ShareCore.LAST_FETCHES_NANOS);
+    one(ShareCore.Finished.class);
+  }
+
+  @Test
+  void returnsTheBufferOfAStalledStreamBeforeItsLocksExpire() {
+    emit(2);
+    for (int i = 0; i < 5; i++) {
+      pass(LOCK / 3);
+      confirm(range(0, 2, RENEW));
+    }
+    pass(LOCK / 3);
+
+    Acknowledge returned = sent(range(2, 2, RETURN));
+    assertThat(core.poll(now)).isNull();
+    deliver(one(Fetch.class), 0);
+    core.shutdown(now);
+    assertThat(take(ShareCore.Finished.class)).isEmpty();
+    core.acknowledged(returned, LOCK, now);
+    one(ShareCore.Finished.class);
+  }
+
+  @Test
+  void returnsTheBufferIfTheGroupForbidsRenewals() {
+    emit(2);
+    pass(LOCK / 3);
+    core.acknowledgeFailed(sent(range(0, 2, RENEW)), Failure.NOT_HELD, now);
+    for (int offset = 0; offset <= 2; offset++) {
+      core.acknowledgeFailed(sent(range(offset, offset, RENEW)), Failure.NOT_HELD, now);
+    }
+
+    sent(range(2, 2, RETURN));
   }
 }

@@ -18,8 +18,11 @@ import io.floe.api.wire.ReplyCodec;
 import io.floe.api.wire.Request;
 import io.floe.api.wire.RequestCodec;
 import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
+import io.floe.model.TopicId;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.Resource;
+import io.floe.model.share.Acknowledgement;
 import io.floe.testsupport.log.CoordinatingLog;
 import io.floe.testsupport.log.ScriptedShareGroups;
 import java.net.InetAddress;
@@ -29,7 +32,9 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
@@ -119,6 +124,37 @@ final class ShareRefusalsTest {
         assertThat(get(open)).isEqualTo(new Reply.ShareRefused(ShareError.UNSUPPORTED, message));
       }
     }
+  }
+
+  @Test
+  void releasesWhatANodeOfVersion6CannotTakeBack() throws Exception {
+    try (ServerSocketChannel listener = ServerSocketChannel.open();
+        Connections connections = new Connections(RemoteSettings.defaults("test"), null)) {
+      listener.bind(new InetSocketAddress("127.0.0.1", 0));
+      var _ =
+          connections.ask(
+              new HostPort("127.0.0.1", listener.socket().getLocalPort()),
+              acknowledge(Acknowledgement.Type.RETURN));
+      try (SocketChannel socket = listener.accept()) {
+        FrameReader in = new FrameReader(socket::read, 1 << 10, _ -> {});
+        FrameWriter out = new FrameWriter(socket);
+        out.put(
+            ReplyCodec.encode(
+                RequestCodec.decode(Objects.requireNonNull(in.next())).correlation(),
+                new Reply.Welcome(6, "cluster", new NodeId(1), 1 << 20)));
+        out.flush();
+
+        assertThat(RequestCodec.decode(Objects.requireNonNull(in.next())).request())
+            .isEqualTo(acknowledge(Acknowledgement.Type.RELEASE));
+      }
+    }
+  }
+
+  private static Request acknowledge(Acknowledgement.Type type) {
+    return new Request.ShareAcknowledge(
+        1,
+        new PartitionId(new TopicId(new UUID(1, 2)), 0),
+        List.of(new Acknowledgement(0, 1, type)));
   }
 
   @ParameterizedTest
