@@ -76,6 +76,7 @@ final class ShareScript implements AutoCloseable {
   private final KafkaConnection broker;
   private final Map<String, ShareMember> members = new HashMap<>();
   private @Nullable KafkaProducer<String, String> transactions;
+  private boolean hasWaited;
 
   /// A parsed step. The version is -1 for the latest.
   private record Step(
@@ -128,7 +129,9 @@ final class ShareScript implements AutoCloseable {
 
   private String perform(Step step) throws Exception {
     return switch (step.request()) {
-      case "send" -> ShareOutcomes.of(send(step.number(1)));
+      case "send" -> ShareOutcomes.of(send(step.number(1), ""));
+      case "sendLarge" -> ShareOutcomes.of(send(1, "x".repeat(step.number(0))));
+      case "waited" -> String.valueOf(hasWaited);
       case "commit", "abort", "open" -> transact(step.request(), step.number(1));
       case "trim" -> trim(step.number(0));
       case "set" -> set(step.arguments());
@@ -155,6 +158,15 @@ final class ShareScript implements AutoCloseable {
       // A fetch expects records, and a poll does not.
       case "fetch" -> fetch(step, limits(WAIT_FOR_RECORDS_MILLIS, step.number(500)), topic(""));
       case "poll" -> fetch(step, waitsBriefly, topic(""));
+      // The arguments are the minimum of bytes and the wait. Short of them, it takes that long.
+      case "fetchAtLeast" -> {
+        int waitMillis = Integer.parseInt(step.word(1));
+        String fields = limits(waitMillis, 500).replace("minBytes:1", "minBytes:" + step.word(0));
+        long beganNanos = System.nanoTime();
+        ApiMessage response = fetch(step, fields, topic(""));
+        hasWaited = System.nanoTime() - beganNanos > Duration.ofMillis(waitMillis - 10).toNanos();
+        yield response;
+      }
       case "fetchExactly" ->
           fetch(
               step,
@@ -321,7 +333,7 @@ final class ShareScript implements AutoCloseable {
   }
 
   /// Sends one batch.
-  private ApiMessage send(int count) throws Exception {
+  private ApiMessage send(int count, String padding) throws Exception {
     var request =
         (ProduceRequestData)
             build(
@@ -331,7 +343,7 @@ final class ShareScript implements AutoCloseable {
     long now = System.currentTimeMillis();
     SimpleRecord[] records =
         IntStream.range(0, count)
-            .mapToObj(i -> new SimpleRecord(now, bytes("k" + i), bytes("v" + i), headers))
+            .mapToObj(i -> new SimpleRecord(now, bytes("k" + i), bytes("v" + i + padding), headers))
             .toArray(SimpleRecord[]::new);
     var partition = request.topicData().iterator().next().partitionData().getFirst();
     partition.setRecords(MemoryRecords.withRecords(Compression.NONE, records));

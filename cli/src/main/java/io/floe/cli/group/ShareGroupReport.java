@@ -143,7 +143,7 @@ record ShareGroupReport(
     return table;
   }
 
-  /// A partition in which the group has no start offset has a lag of 0.
+  /// A partition in which the group has no start offset still has a lag.
   private static boolean isStateUnknown(GroupJson.Offset row) {
     return row.committedOffset() == null && row.lagRecords() == null;
   }
@@ -162,7 +162,10 @@ record ShareGroupReport(
         problems.add(
             "  "
                 + name(row)
-                + ": its share coordinator is unavailable, so start and lag are unknown");
+                + (row.endOffset() == null
+                    ? ": its leader or its share coordinator is unavailable"
+                    : ": its share coordinator is unavailable")
+                + ", so start and lag are unknown");
       }
       QueueJson queue = row.queue();
       if (queue != null && queue.problem() != null) {

@@ -16,6 +16,11 @@ public interface ShareGroups {
   /// The longest member id, as in Kafka.
   int MEMBER_ID_LENGTH_MAX = 36;
 
+  /// The end of the client id of `floe consume`. It accepts every record that it has printed, and
+  /// Kafka's client cannot return the others. The locks of such a client therefore end without
+  /// using up a delivery.
+  String TOOL_CLIENT_ID = "floe-tool";
+
   /// For a node that has no groups: refuses everything.
   ShareGroups NONE =
       new ShareGroups() {

@@ -1,6 +1,7 @@
 package io.floe.api.share;
 
 import io.floe.model.share.ShareStatus;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -11,4 +12,14 @@ import org.jspecify.annotations.Nullable;
 /// @param problem why the partition makes no progress, or null
 public record QueueStatus(ShareStatus records, Map<Long, byte[]> keys, @Nullable String problem) {
   public static final int KEY_BYTES_MAX = 256;
+
+  /// The status of a partition that has members, and whose records its leader does not know.
+  public static QueueStatus notLoaded(@Nullable String problem) {
+    return new QueueStatus(new ShareStatus(-1, 0, 0, 0, 0, 0, false, List.of()), Map.of(), problem);
+  }
+
+  /// Whether [#records] says anything.
+  public boolean isLoaded() {
+    return records.startOffset() >= 0;
+  }
 }

@@ -3,6 +3,8 @@ package io.floe.api.share;
 import io.floe.api.log.PartitionLog;
 import io.floe.model.PartitionId;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -12,11 +14,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// One request for records from a session's partitions. It waits, without a thread, until it has
 /// acquired some or its time is up. Every attempt goes through the session, so a right that is
 /// revoked during the wait takes effect.
+///
+/// As in Kafka, each partition in turn gets as much of the limit of records as it can fill, those
+/// partitions share the bytes evenly, and nothing is locked while too few bytes are waiting.
 ///
 /// Thread-safety: any thread.
 public final class ShareFetch {
@@ -29,16 +36,22 @@ public final class ShareFetch {
   /// The wait for other partitions after an error, which also keeps a client from spinning.
   private static final long FAILED_WAIT_MILLIS = 50;
 
+  /// Between two looks at records that have fewer bytes than the request waits for. A partition
+  /// that has records wakes a fetch at once, so it cannot signal that it has more.
+  private static final long TOO_FEW_BYTES_PAUSE_MILLIS = 20;
+
   /// What a member asks for.
   ///
   /// @param partitions the first ones that have records are served, so the caller rotates them
   /// @param recordsMax of all partitions together; with 0 nothing is acquired
   /// @param completesBatch whether `recordsMax` may be exceeded up to the end of a stored batch
+  /// @param bytesMin fewer are acquired only when the wait ends
   /// @param delaysAcknowledgements whether the client sends none while this request waits
   public record Request(
       List<PartitionId> partitions,
       int recordsMax,
       boolean completesBatch,
+      int bytesMin,
       int bytesMax,
       long waitMillis,
       boolean delaysAcknowledgements) {}
@@ -127,40 +140,95 @@ public final class ShareFetch {
     return isExpired ? 0 : waitMillis - (System.nanoTime() - startNanos) / 1_000_000;
   }
 
-  private void acquire(List<PartitionId> ready) {
-    int count = ready.size();
-    CompletableFuture<?>[] reads = new CompletableFuture<?>[count];
-    for (int i = 0; i < count; i++) {
-      PartitionId partition = ready.get(i);
-      int recordsMax = request.recordsMax() / count + (i < request.recordsMax() % count ? 1 : 0);
-      int bytesMax = Math.max(1, request.bytesMax() / count);
-      reads[i] =
-          acquire(partition, recordsMax, bytesMax)
-              .handle((acquired, failure) -> note(partition, acquired, failure))
-              .toCompletableFuture();
-    }
-    var unused = CompletableFuture.allOf(reads).thenRun(() -> guarded(this::afterAcquiring));
+  private boolean isHeldUp() {
+    return request.delaysAcknowledgements()
+        && request.partitions().stream().anyMatch(session::holdsUp);
   }
 
-  /// Fails only this partition if the session throws, because others may have locked records.
-  private CompletionStage<AcquiredRecords> acquire(
-      PartitionId partition, int recordsMax, int bytesMax) {
-    try {
-      return session.acquire(partition, recordsMax, request.completesBatch(), bytesMax);
-    } catch (RuntimeException e) {
-      return CompletableFuture.failedStage(e);
+  private void serve(List<PartitionId> ready) {
+    if (ready.size() == 1 && request.bytesMin() <= 1) {
+      acquire(Map.of(ready.get(0), request.recordsMax()));
+      return;
+    }
+    Map<PartitionId, Backlog> backlogs = new ConcurrentHashMap<>();
+    forEach(
+        ready,
+        partition -> session.backlog(partition, request.recordsMax(), request.bytesMax()),
+        backlogs::put,
+        () -> divide(ready, backlogs));
+  }
+
+  private void divide(List<PartitionId> ready, Map<PartitionId, Backlog> backlogs) {
+    Map<PartitionId, Integer> shares = new LinkedHashMap<>();
+    int recordsLeft = request.recordsMax();
+    long bytes = 0;
+    for (PartitionId partition : ready) {
+      Backlog backlog = backlogs.getOrDefault(partition, Backlog.NONE);
+      int share = Math.min(recordsLeft, backlog.records());
+      if (share > 0) {
+        shares.put(partition, share);
+      }
+      recordsLeft -= share;
+      bytes += backlog.bytes();
+    }
+    long waitMillis = remainingMillis();
+    if (shares.isEmpty() || isExpired) {
+      afterAcquiring();
+    } else if (request.bytesMin() > 1
+        && bytes < Math.min(request.bytesMin(), request.bytesMax())
+        && waitMillis > 0
+        && !isHeldUp()) {
+      var unused =
+          timer.schedule(
+              () -> guarded(this::beginRound),
+              Math.min(waitMillis, TOO_FEW_BYTES_PAUSE_MILLIS),
+              TimeUnit.MILLISECONDS);
+    } else {
+      acquire(shares);
     }
   }
 
-  private boolean note(
-      PartitionId partition, @Nullable AcquiredRecords acquired, @Nullable Throwable failure) {
+  /// @param shares the most records of each partition
+  private void acquire(Map<PartitionId, Integer> shares) {
+    int bytesMax = Math.max(1, request.bytesMax() / shares.size());
+    forEach(
+        shares.keySet(),
+        partition ->
+            session.acquire(
+                partition, shares.getOrDefault(partition, 0), request.completesBatch(), bytesMax),
+        (partition, acquired) -> {
+          if (!acquired.isEmpty()) {
+            records.put(partition, acquired);
+          }
+        },
+        this::afterAcquiring);
+  }
+
+  /// Calls the session for all partitions at once. A call that throws fails only its partition,
+  /// because others may have locked records.
+  private <T> void forEach(
+      Collection<PartitionId> partitions,
+      Function<PartitionId, CompletionStage<T>> call,
+      BiConsumer<PartitionId, T> onResult,
+      Runnable then) {
+    List<CompletableFuture<?>> calls = new ArrayList<>();
+    for (PartitionId partition : partitions) {
+      calls.add(
+          CompletableFuture.completedFuture(partition)
+              .thenCompose(call)
+              .thenAccept(result -> onResult.accept(partition, result))
+              .whenComplete((done, failure) -> note(partition, failure)));
+    }
+    var unused =
+        CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
+            .whenComplete((done, failure) -> guarded(then));
+  }
+
+  private void note(PartitionId partition, @Nullable Throwable failure) {
     if (failure != null) {
       Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
       failures.put(partition, cause == null ? failure : cause);
-    } else if (acquired != null && !acquired.isEmpty()) {
-      records.put(partition, acquired);
     }
-    return true;
   }
 
   private void afterAcquiring() {
@@ -192,9 +260,7 @@ public final class ShareFetch {
         }
       }
       long waitMillis = readyCount() > 0 ? 0 : remainingMillis();
-      if (waitMillis > HELD_UP_WAIT_MILLIS
-          && request.delaysAcknowledgements()
-          && request.partitions().stream().anyMatch(session::holdsUp)) {
+      if (waitMillis > HELD_UP_WAIT_MILLIS && isHeldUp()) {
         waitMillis = HELD_UP_WAIT_MILLIS;
       }
       synchronized (this) {
@@ -230,7 +296,7 @@ public final class ShareFetch {
         isOver = true;
       }
       close();
-      guarded(ready.isEmpty() ? ShareFetch.this::complete : () -> acquire(ready));
+      guarded(ready.isEmpty() ? ShareFetch.this::complete : () -> serve(ready));
     }
 
     void close() {

@@ -25,6 +25,9 @@ public interface ShareSession extends AutoCloseable {
   CompletionStage<AcquiredRecords> acquire(
       PartitionId partition, int recordsMax, boolean completesBatch, int bytesMax);
 
+  /// What [#acquire] would find with these limits. It locks nothing, and fails as that would.
+  CompletionStage<Backlog> backlog(PartitionId partition, int recordsMax, int bytesMax);
+
   /// Calls `wake` once when [#acquire] may return records or fail; at once if it may now. `wake`
   /// must not block.
   PartitionLog.Wait await(PartitionId partition, Runnable wake);

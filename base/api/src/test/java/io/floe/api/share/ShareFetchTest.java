@@ -46,7 +46,13 @@ class ShareFetchTest {
     final Map<PartitionId, Supplier<CompletionStage<AcquiredRecords>>> responses = new HashMap<>();
     final Map<PartitionId, Runnable> waits = new HashMap<>();
     final List<Acquisition> acquisitions = new ArrayList<>();
+    final Map<PartitionId, Backlog> backlogs = new HashMap<>();
     boolean holdsUp;
+
+    @Override
+    public CompletionStage<Backlog> backlog(PartitionId partition, int recordsMax, int bytesMax) {
+      return CompletableFuture.completedStage(backlogs.getOrDefault(partition, new Backlog(1, 70)));
+    }
 
     void offer(PartitionId partition, AcquiredRecords records) {
       offer(partition, () -> CompletableFuture.completedStage(records));
@@ -124,7 +130,7 @@ class ShareFetchTest {
     return ShareFetch.start(
         session,
         new ShareFetch.Request(
-            PARTITIONS, recordsMax, false, 1_600, waitMillis, delaysAcknowledgements),
+            PARTITIONS, recordsMax, false, 1, 1_600, waitMillis, delaysAcknowledgements),
         timer);
   }
 
@@ -148,15 +154,46 @@ class ShareFetchTest {
   }
 
   @Test
-  void dividesItsLimitsAmongTheReadyPartitions() {
+  void locksNothingUntilEnoughBytesAreWaiting() {
     session.offer(FIRST, RECORDS);
+    ShareFetch fetch = startWithMinimum(140, LONG_WAIT_MILLIS);
+    timer.last.run();
+    assertThat(session.acquisitions).isEmpty();
+
     session.offer(SECOND, RECORDS);
+    timer.last.run();
+    assertThat(result(fetch).records()).containsOnlyKeys(FIRST, SECOND);
+    timer.getQueue().clear();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "600000, true"})
+  void takesFewerBytesWhenItsTimeIsUpOrItsOwnLocksHoldUpOthers(long waitMillis, boolean holdsUp) {
+    session.holdsUp = holdsUp;
+    session.offer(FIRST, RECORDS);
+
+    assertThat(result(startWithMinimum(140, waitMillis)).records()).containsOnlyKeys(FIRST);
+  }
+
+  private ShareFetch startWithMinimum(int bytesMin, long waitMillis) {
+    return ShareFetch.start(
+        session,
+        new ShareFetch.Request(PARTITIONS, 100, false, bytesMin, 1_600, waitMillis, true),
+        timer);
+  }
+
+  @Test
+  void givesEachPartitionInTurnWhatItCanFill() {
+    PARTITIONS.subList(0, 4).forEach(partition -> session.offer(partition, RECORDS));
+    session.backlogs.put(SECOND, Backlog.NONE);
+    session.backlogs.put(PARTITIONS.get(2), new Backlog(5, 350));
 
     ShareFetch.Result result = result(start(5, LONG_WAIT_MILLIS, false));
-    assertThat(result.records()).containsOnlyKeys(FIRST, SECOND);
+    assertThat(result.records()).containsOnlyKeys(FIRST, PARTITIONS.get(2));
     assertThat(result.sizeBytes()).isEqualTo(140);
     assertThat(session.acquisitions)
-        .containsExactly(new Acquisition(FIRST, 3, 800), new Acquisition(SECOND, 2, 800));
+        .containsExactly(
+            new Acquisition(FIRST, 1, 800), new Acquisition(PARTITIONS.get(2), 4, 800));
   }
 
   @ParameterizedTest

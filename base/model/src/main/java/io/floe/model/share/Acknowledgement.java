@@ -11,6 +11,9 @@ public record Acknowledgement(long firstOffset, long lastOffset, Type type) {
     /// They cannot be processed, and are never delivered again.
     REJECT,
     /// Their locks start again.
-    RENEW
+    RENEW,
+    /// The member never handed them to its user. They are available at once, and this delivery does
+    /// not count.
+    RETURN
   }
 }

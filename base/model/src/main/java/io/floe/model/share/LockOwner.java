@@ -4,4 +4,11 @@ package io.floe.model.share;
 ///
 /// @param session unique in the process
 /// @param memberId for the operator
-public record LockOwner(long session, String memberId) {}
+/// @param returnsUnacknowledged whether a lock that ends without an acknowledgement counts as a
+///   [return][Acknowledgement.Type#RETURN], because the member accepts every record that it hands
+///   on
+public record LockOwner(long session, String memberId, boolean returnsUnacknowledged) {
+  public LockOwner(long session, String memberId) {
+    this(session, memberId, false);
+  }
+}

@@ -1,9 +1,12 @@
 package io.floe.model.share;
 
+import io.floe.model.metadata.ForcedGap;
+import io.floe.model.metadata.OffsetGaps;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntConsumer;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///   ACQUIRED  -> FINISHED     accept; also a reject or a failed last delivery, without dead letters
 ///   ACQUIRED  -> ARCHIVING    reject, or a failed last delivery
 ///   ACQUIRED  -> DELAYED      release, lock timeout or end of the session
-///   ACQUIRED  -> AVAILABLE    the same without backoff; or the record was not sent
+///   ACQUIRED  -> AVAILABLE    the same without backoff; or the record was not sent, or is returned
 ///   DELAYED   -> AVAILABLE    the backoff ends
 ///   ARCHIVING -> FINISHED     the dead letter is committed
 ///   AVAILABLE, DELAYED, ACQUIRED -> FINISHED    the log no longer has the record
@@ -34,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Source: KIP-932, KIP-1191, `docs/internals/share-groups.md`.
 public final class SharePartitionCore {
-  /// The finished offsets above the start offset are stored as a count of 32 bits.
+  /// The most offsets that a state may span while release 0.3.0 could load it.
   static final long SPAN_MAX = 1L << 30;
 
   /// No deadline.
@@ -60,6 +63,7 @@ public final class SharePartitionCore {
   private long committedWrite;
   private boolean isWriting;
   private boolean isChanged;
+  private boolean isSpanLimited = true;
 
   /// False only if the window is known to have no record that can be acquired.
   private boolean mayHaveEligible;
@@ -103,6 +107,12 @@ public final class SharePartitionCore {
       }
     }
     return true;
+  }
+
+  /// Lets the window span any number of offsets, so that unfinished records before a gap do not
+  /// hold up those after it.
+  public void liftSpanLimit() {
+    isSpanLimited = false;
   }
 
   // ---- sessions
@@ -154,7 +164,7 @@ public final class SharePartitionCore {
   }
 
   private long spanEnd() {
-    return window.size() == 0 ? Long.MAX_VALUE : window.offset(0) + SPAN_MAX;
+    return isSpanLimited && window.size() > 0 ? window.offset(0) + SPAN_MAX : Long.MAX_VALUE;
   }
 
   /// Prepares the scan of as many records as the window has room for.
@@ -205,6 +215,10 @@ public final class SharePartitionCore {
             endsBatch,
             policy.unfinishedMax());
     scan.next();
+    if (deliveries > 0) {
+      // The state does not say how those deliveries ended.
+      window.markSuspect(slot);
+    }
     if (known != null && known.state() == RecordState.ARCHIVING) {
       giveUp(slot, deliveries < policy.deliveriesMax());
     }
@@ -232,7 +246,9 @@ public final class SharePartitionCore {
 
   /// Finishes the records that retention has removed. A member may still acknowledge one that it
   /// holds, and a dead letter is still written.
-  public void logStartsAt(long logStartOffset) {
+  ///
+  /// @param gaps their offsets do not count as removed records
+  public void logStartsAt(long logStartOffset, OffsetGaps gaps) {
     for (int slot = 0; slot < window.size() && window.offset(slot) < logStartOffset; slot++) {
       RecordState state = window.state(slot);
       if (state == RecordState.AVAILABLE || state == RecordState.DELAYED) {
@@ -241,6 +257,10 @@ public final class SharePartitionCore {
       }
     }
     long before = scan.offset();
+    for (ForcedGap gap : gaps.gaps()) {
+      skipTo(Math.min(gap.fromOffset(), logStartOffset), true);
+      skipTo(Math.min(gap.toOffset(), logStartOffset), false);
+    }
     skipTo(logStartOffset, true);
     isChanged |= scan.offset() > before;
   }
@@ -261,6 +281,17 @@ public final class SharePartitionCore {
     }
     mayHaveEligible = count > 0;
     return count;
+  }
+
+  /// The offset of the record that would be acquired first, or -1.
+  public long firstEligibleOffset() {
+    beginPass();
+    for (int slot = 0; slot < window.size(); slot++) {
+      if (isEligible(slot)) {
+        return window.offset(slot);
+      }
+    }
+    return -1;
   }
 
   private void beginPass() {
@@ -284,8 +315,9 @@ public final class SharePartitionCore {
     return state == RecordState.AVAILABLE;
   }
 
-  /// Locks the oldest eligible records. A record's last delivery is made alone, so that a record
-  /// which kills its consumer does not use up its neighbours' deliveries.
+  /// Locks the oldest eligible records. If a record's lock has expired or its session has ended,
+  /// its last delivery is made alone, so that a record which kills its consumer does not use up its
+  /// neighbours' deliveries.
   ///
   /// @param completesBatch whether to exceed `recordsMax` up to the end of a batch
   /// @return null if there is nothing to acquire
@@ -303,7 +335,8 @@ public final class SharePartitionCore {
     for (int slot = 0; slot < window.size(); slot++) {
       if (isEligible(slot)) {
         boolean isLast = window.deliveries(slot) + 1 >= policy.deliveriesMax();
-        if (isLast && count > 0) {
+        boolean isAlone = rules.isIsolated(isLast, window.isSuspect(slot));
+        if (isAlone && count > 0) {
           break;
         }
         window.lock(slot, member, deadlineMillis);
@@ -313,7 +346,7 @@ public final class SharePartitionCore {
         }
         runEnd = slot + 1;
         count++;
-        if (isLast) {
+        if (isAlone) {
           break;
         }
       }
@@ -396,9 +429,10 @@ public final class SharePartitionCore {
   public boolean isHeldUpBy(LockOwner member) {
     boolean holdsLock = false;
     boolean hasWaiting = !hasRoom();
+    beginPass();
     for (int slot = 0; slot < window.size() && !(holdsLock && hasWaiting); slot++) {
       holdsLock |= member.equals(window.owner(slot));
-      hasWaiting |= window.state(slot) == RecordState.AVAILABLE;
+      hasWaiting |= !isEligible(slot) && window.state(slot) == RecordState.AVAILABLE;
     }
     return holdsLock && hasWaiting;
   }
@@ -428,7 +462,8 @@ public final class SharePartitionCore {
       int from = slot;
       for (; slot < window.size() && window.offset(slot) <= each.lastOffset(); slot++) {
         apply(slot, each.type(), nowMillis);
-        isStored |= each.type() != Acknowledgement.Type.RENEW;
+        isStored |=
+            each.type() != Acknowledgement.Type.RENEW && each.type() != Acknowledgement.Type.RETURN;
       }
       if (each.type() == Acknowledgement.Type.ACCEPT) {
         count(ShareOutcome.ACCEPTED, slot - from);
@@ -482,6 +517,14 @@ public final class SharePartitionCore {
         count(ShareOutcome.REJECTED, 1);
         giveUp(slot, true);
       }
+      case RETURN -> {
+        // A stored delivery count leaves out the current delivery, so the state does not change.
+        if (rules.countsReturn()) {
+          fail(slot, ShareOutcome.RELEASED, nowMillis);
+        } else {
+          unlock(slot);
+        }
+      }
       case RENEW -> {
         long deadlineMillis =
             rules.renewedDeadline(window.deadlineMillis(slot), nowMillis, policy.lockMillis());
@@ -494,9 +537,11 @@ public final class SharePartitionCore {
   /// Ends a lock without an acknowledgement. A record that is still being read has not been
   /// delivered, so a slow read does not use up its deliveries.
   private void endLock(int slot, ShareOutcome cause, long nowMillis) {
-    if (window.isUnsent(slot)) {
+    if (window.isUnsent(slot)
+        || Objects.requireNonNull(window.owner(slot)).returnsUnacknowledged()) {
       unlock(slot);
     } else {
+      window.markSuspect(slot);
       fail(slot, cause, nowMillis);
     }
   }
@@ -640,8 +685,15 @@ public final class SharePartitionCore {
 
   /// The oldest records whose archiving is committed. They stay until [#deadLettered].
   public List<DeadLetter> deadLetters(int countMax) {
+    return deadLetters(0, countMax);
+  }
+
+  /// As [#deadLetters(int)], from an offset on.
+  public List<DeadLetter> deadLetters(long fromOffset, int countMax) {
     List<DeadLetter> letters = new ArrayList<>(0);
-    for (int slot = 0; slot < window.size() && letters.size() < countMax; slot++) {
+    for (int slot = window.ceiling(fromOffset);
+        slot < window.size() && letters.size() < countMax;
+        slot++) {
       if (window.isArchivingCommitted(slot)) {
         letters.add(
             new DeadLetter(window.offset(slot), window.deliveries(slot), window.isRejected(slot)));

@@ -29,6 +29,18 @@ public class ShareRules {
     return nowMillis + lockMillis;
   }
 
+  /// Whether a record is acquired without others.
+  ///
+  /// @param isSuspect whether an earlier delivery ended without an acknowledgement
+  protected boolean isIsolated(boolean isLastDelivery, boolean isSuspect) {
+    return isLastDelivery && isSuspect;
+  }
+
+  /// Whether a record that its member returns has used up a delivery.
+  protected boolean countsReturn() {
+    return false;
+  }
+
   /// Whether a tracked record holds up later ones with its key. A finished one does too: it is
   /// tracked until that is committed, and would be delivered again after a failover.
   protected boolean holdsKey(RecordState state) {

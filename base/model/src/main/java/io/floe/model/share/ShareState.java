@@ -1,5 +1,6 @@
 package io.floe.model.share;
 
+import io.floe.model.metadata.OffsetGaps;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,15 +24,16 @@ public record ShareState(long startOffset, List<Range> ranges) {
   /// @param deliveryCount the deliveries that have ended; 0 for finished offsets
   public record Range(long firstOffset, long lastOffset, RecordState state, int deliveryCount) {}
 
-  /// The finished offsets from the start offset on.
-  public int finishedCount() {
+  /// The finished offsets from the start offset on, without those in gaps. The coordinator stores
+  /// this count in 32 bits, so a larger one is capped, and the lag is then too high.
+  public int finishedCount(OffsetGaps gaps) {
     long count = 0;
     for (Range range : ranges) {
       if (range.state == RecordState.FINISHED) {
-        count += range.lastOffset - range.firstOffset + 1;
+        count += gaps.count(range.firstOffset, range.lastOffset + 1);
       }
     }
-    return Math.toIntExact(count);
+    return (int) Math.min(count, Integer.MAX_VALUE);
   }
 
   /// Collects ascending ranges, and merges neighbours.

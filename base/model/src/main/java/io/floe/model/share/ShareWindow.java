@@ -25,6 +25,9 @@ final class ShareWindow {
   /// The record is locked, and is still being read from the log.
   private static final byte UNSENT = 16;
 
+  /// A delivery of the record may have killed or stalled its worker.
+  private static final byte SUSPECT = 32;
+
   private long[] offsets = new long[INITIAL_CAPACITY];
   private long[] keys = new long[INITIAL_CAPACITY];
   private long[] deadlines = new long[INITIAL_CAPACITY];
@@ -106,6 +109,14 @@ final class ShareWindow {
     return (flags[slot] & REJECTED) != 0;
   }
 
+  boolean isSuspect(int slot) {
+    return (flags[slot] & SUSPECT) != 0;
+  }
+
+  void markSuspect(int slot) {
+    flags[slot] |= SUSPECT;
+  }
+
   boolean isUnsent(int slot) {
     return (flags[slot] & UNSENT) != 0;
   }
@@ -127,7 +138,7 @@ final class ShareWindow {
     flags[slot] &= ~UNSENT;
   }
 
-  /// Undoes [#lock] for a record that was not sent.
+  /// Undoes [#lock] for a record that was not sent, or was returned.
   void unlock(int slot) {
     deliveries[slot]--;
     become(slot, RecordState.AVAILABLE);

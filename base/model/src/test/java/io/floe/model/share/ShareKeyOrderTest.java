@@ -12,6 +12,7 @@ import static io.floe.model.share.TestPartition.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.floe.model.metadata.OffsetGaps;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -162,7 +163,7 @@ class ShareKeyOrderTest {
     partition.load(configs().deadLetters().unfinishedMax(1).policy());
 
     for (long offset = 0; offset < 2; offset++) {
-      partition.core.logStartsAt(3);
+      partition.core.logStartsAt(3, OffsetGaps.NONE);
       partition.commit();
       assertThat(partition.core.deadLetters(9))
           .extracting(DeadLetter::offset)
@@ -170,7 +171,7 @@ class ShareKeyOrderTest {
       partition.core.deadLettered(partition.core.deadLetters(9));
       partition.commit();
     }
-    partition.core.logStartsAt(3);
+    partition.core.logStartsAt(3, OffsetGaps.NONE);
     assertThat(partition.commit()).isEqualTo(state(3));
   }
 

@@ -324,10 +324,64 @@ class ShareLocksTest {
   }
 
   @Test
-  void makesLastDeliveriesSinglyAndThenGivesUp() {
-    TestPartition partition = configs().deliveriesMax(2).over("-----");
+  void aReturnedRecordIsAvailableAtOnceWithAllItsDeliveries() {
+    TestPartition partition = configs().deliveriesMax(1).backoff(9, 9).over("--");
+    partition.fetch(A);
+
+    assertThat(partition.acknowledge(A, Acknowledgement.Type.RETURN, 0, 1)).isZero();
+    assertThat(partition.fetchRanges(B, 9)).containsExactly(new AcquiredRange(0, 1, 1));
+    assertThat(partition.counts).isEmpty();
+  }
+
+  @Test
+  void aMemberThatAcceptsAllItHandsOnUsesUpNoDelivery() {
+    TestPartition partition = configs().deliveriesMax(1).over("--");
+    LockOwner tool = new LockOwner(3, "tool", true);
+    partition.core.join(tool);
+    partition.commit();
+    assertThat(partition.fetch(tool)).hasSize(2);
+    partition.pass(LOCK_MILLIS);
+    assertThat(partition.fetch(tool)).hasSize(2);
+    partition.core.leave(tool, partition.nowMillis);
+
+    assertThat(partition.fetchRanges(B, 9)).containsExactly(new AcquiredRange(0, 1, 1));
+  }
+
+  @Test
+  void releasedRecordsReturnTogetherForTheirLastDelivery() {
+    TestPartition partition = configs().deliveriesMax(2).over("----");
     partition.fetch(A, 3);
     partition.acknowledge(A, RELEASE, 0, 2);
+
+    assertThat(partition.fetchRanges(B, 9))
+        .containsExactly(new AcquiredRange(0, 2, 2), new AcquiredRange(3, 3, 1));
+  }
+
+  @Test
+  void isolatesALastDeliveryAfterASessionHasEndedOrALoad() {
+    TestPartition partition = configs().deliveriesMax(2).over("--");
+    partition.fetch(A);
+    partition.core.leave(A, 0);
+    assertThat(partition.fetch(B)).containsExactly(0L);
+
+    partition.commit();
+    partition.reload();
+    assertThat(partition.fetch(B)).containsExactly(0L);
+  }
+
+  @Test
+  void recordsThatAnyoneCouldAcquireAreNotHeldUp() {
+    TestPartition partition = configs().over("--");
+    partition.fetch(A, 1);
+
+    assertThat(partition.core.isHeldUpBy(A)).isFalse();
+  }
+
+  @Test
+  void makesLastDeliveriesSinglyAfterAnExpiryAndThenGivesUp() {
+    TestPartition partition = configs().deliveriesMax(2).over("-----");
+    partition.fetch(A, 3);
+    partition.pass(LOCK_MILLIS);
 
     assertThat(partition.settle(partition.read(A, 9, true, 1 << 20)))
         .containsExactly(new AcquiredRange(0, 0, 2));
@@ -347,7 +401,7 @@ class ShareLocksTest {
     TestPartition partition = configs().deliveriesMax(2).over("--");
     Delivery unsent = partition.read(A, 1, false, 1 << 20);
     partition.fetch(B);
-    partition.acknowledge(B, RELEASE, 1);
+    partition.core.leave(B, 0);
     assertThat(partition.core.settle(unsent, false, 0)).isEmpty();
 
     assertThat(partition.fetch(A)).containsExactly(0L);

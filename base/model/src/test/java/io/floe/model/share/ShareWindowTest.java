@@ -13,7 +13,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
+import io.floe.model.metadata.ForcedGap;
+import io.floe.model.metadata.OffsetGaps;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
@@ -86,7 +89,7 @@ class ShareWindowTest {
     }
 
     assertThat(partition.stored).isEqualTo(state(0, available(0, 0, 1), finished(1, 2_000_000)));
-    assertThat(partition.stored.finishedCount()).isEqualTo(2_000_000);
+    assertThat(partition.stored.finishedCount(OffsetGaps.NONE)).isEqualTo(2_000_000);
     partition.reload();
     assertThat(partition.core.scanOffset()).isEqualTo(2_000_001);
   }
@@ -97,7 +100,8 @@ class ShareWindowTest {
     assertThat(partition.fetch(A)).containsExactly(0L);
     assertThat(partition.status().isFull()).isTrue();
     partition.acknowledge(A, RELEASE, 0);
-    assertThat(partition.commit().finishedCount()).isEqualTo(SharePartitionCore.SPAN_MAX - 1);
+    assertThat(partition.commit().finishedCount(OffsetGaps.NONE))
+        .isEqualTo(SharePartitionCore.SPAN_MAX - 1);
 
     partition.reload();
     assertThat(partition.fetch(A)).containsExactly(0L);
@@ -110,11 +114,39 @@ class ShareWindowTest {
   }
 
   @Test
+  void anUnfinishedRecordDoesNotHoldUpThoseAfterAGap() {
+    TestPartition partition = configs().over(Batches.of(0, "--"), Batches.of(GAP, "--"));
+    partition.core.liftSpanLimit();
+    assertThat(partition.fetch(A)).containsExactly(0L, 1L, GAP, GAP + 1);
+    partition.acknowledge(A, ACCEPT, 1);
+    partition.acknowledge(A, ACCEPT, GAP);
+
+    assertThat(partition.commit()).isEqualTo(state(0, finished(1, GAP)));
+    assertThat(partition.stored.finishedCount(gap(2))).isEqualTo(2);
+    assertThat(partition.stored.finishedCount(OffsetGaps.NONE)).isEqualTo(Integer.MAX_VALUE);
+    partition.reload();
+    partition.core.liftSpanLimit();
+    assertThat(partition.fetch(A)).containsExactly(0L, GAP + 1);
+  }
+
+  @Test
+  void retentionDoesNotCountAGapAsRemovedRecords() {
+    TestPartition partition = configs().over();
+
+    partition.core.logStartsAt(GAP + 3, gap(2));
+    assertThat(partition.counts).containsEntry(ShareOutcome.REMOVED, 5L);
+  }
+
+  private static OffsetGaps gap(long fromOffset) {
+    return new OffsetGaps(List.of(new ForcedGap(new SegmentId(1), fromOffset, GAP, "restore")));
+  }
+
+  @Test
   void retentionStopsAtTheSpanLimitWhileARecordIsLocked() {
     TestPartition partition = configs().over("-");
     partition.fetch(A);
 
-    partition.core.logStartsAt(GAP);
+    partition.core.logStartsAt(GAP, OffsetGaps.NONE);
     assertThat(partition.commit())
         .isEqualTo(state(0, finished(1, SharePartitionCore.SPAN_MAX - 1)));
   }
@@ -146,7 +178,7 @@ class ShareWindowTest {
     partition.fetch(A, 2);
     partition.acknowledge(A, RELEASE, 0);
 
-    partition.core.logStartsAt(6);
+    partition.core.logStartsAt(6, OffsetGaps.NONE);
     assertThat(partition.counts).containsEntry(ShareOutcome.REMOVED, 5L);
     assertThat(partition.commit()).isEqualTo(state(1, finished(2, 5)));
     partition.acknowledge(A, ACCEPT, 1);
@@ -159,7 +191,7 @@ class ShareWindowTest {
     partition.stored = state(0, available(0, 1, 1), finished(2, 3), available(6, 9, 2));
     partition.reload();
 
-    partition.core.logStartsAt(7);
+    partition.core.logStartsAt(7, OffsetGaps.NONE);
     assertThat(partition.counts).containsOnly(entry(ShareOutcome.REMOVED, 5L));
     partition.append(Batches.of(9, "--"));
     assertThat(partition.fetchRanges(A, 9))

@@ -41,11 +41,9 @@ final class GroupLags {
       Collection<StoredGroup> groups, MetadataState state, Leaders leaders, Duration budget) {
     Map<String, List<Map<Integer, Long>>> commits = new HashMap<>();
     for (StoredGroup group : groups) {
-      group
-          .offsets()
-          .forEach(
-              (topic, offsets) ->
-                  commits.computeIfAbsent(topic, _ -> new ArrayList<>()).add(offsets));
+      for (String topic : group.offsets().keySet()) {
+        commits.computeIfAbsent(topic, _ -> new ArrayList<>()).add(group.positions(topic));
+      }
     }
     Map<PartitionId, Set<Long>> keys = new HashMap<>();
     commits.forEach((name, ofGroups) -> TopicLag.requestFor(topic(state, name), ofGroups, keys));

@@ -11,8 +11,10 @@ import io.floe.model.metadata.TopicRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -107,6 +109,28 @@ final class GroupListings {
           });
     }
     return new Snapshot(shards, startNanos);
+  }
+
+  /// The topics of this coordinator's share groups, by partition of the offsets topic. Blocks.
+  /// Leaves out the partitions with a group whose topics are not known within the budget.
+  Map<Integer, Set<String>> queueTopics(Duration budget) {
+    MetadataState state = log.metadata();
+    TopicRecord topic = state.topic(TopicNames.GROUP_OFFSETS);
+    Map<Integer, Set<String>> topics = new HashMap<>();
+    if (topic != null) {
+      Map<Integer, List<StoredGroup>> stored = read(confirmedElections(topic), topic, state);
+      stored.keySet().forEach(index -> topics.put(index, new HashSet<>()));
+      for (StoredGroup group : reader.shareProgress(all(stored), state, budget).values()) {
+        int index = ConsumerGroups.partitionOf(group.roster().id(), topic);
+        Set<String> names = topics.get(index);
+        if (ShareProgress.UNKNOWN.equals(group.share())) {
+          topics.remove(index);
+        } else if (names != null) {
+          names.addAll(group.offsets().keySet());
+        }
+      }
+    }
+    return topics;
   }
 
   private static List<StoredGroup> all(Map<Integer, List<StoredGroup>> stored) {

@@ -6,6 +6,7 @@ import io.floe.api.group.GroupDescription.Member;
 import io.floe.api.group.GroupPartition;
 import io.floe.api.group.GroupSummary;
 import io.floe.gateway.group.StoredGroup.Roster;
+import io.floe.gateway.lag.Leaders;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicRecord;
 import java.time.Duration;
@@ -42,9 +43,9 @@ final class GroupReader {
   private final ConsumerGroups groups;
   private final ShareProgressReader shares;
 
-  GroupReader(ConsumerGroups groups) {
+  GroupReader(ConsumerGroups groups, Leaders leaders) {
     this.groups = groups;
-    shares = new ShareProgressReader(groups);
+    shares = new ShareProgressReader(groups, leaders);
   }
 
   /// Whether this node has loaded a partition of the offsets topic, and a quorum confirms that it

@@ -60,7 +60,7 @@ final class NodeGroupAdmin implements GroupAdmin {
     this.log = log;
     this.groups = groups;
     leaders = new Leaders(log, peers);
-    reader = new GroupReader(groups);
+    reader = new GroupReader(groups, leaders);
     writer = new GroupWriter(groups, anyCoordinator);
     listings = new GroupListings(log, groups, reader, leaders);
     queues = new QueueStatuses(log, peers);

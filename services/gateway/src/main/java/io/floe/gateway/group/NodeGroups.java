@@ -17,6 +17,7 @@ import io.floe.api.log.MetadataView;
 import io.floe.api.peer.LeaderCalls;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
+import io.floe.api.share.QueueTopics;
 import io.floe.api.transaction.TransactionException;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.TopicNames;
@@ -27,6 +28,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -53,7 +56,7 @@ import org.jspecify.annotations.Nullable;
 /// that has the group.
 ///
 /// Thread-safety: any thread.
-final class NodeGroups implements Groups {
+final class NodeGroups implements Groups, QueueTopics {
   /// Of the coordinator's own node; [Groups#CALL_TIMEOUT_SECONDS] bounds it all.
   private static final Duration REMOTE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -84,6 +87,11 @@ final class NodeGroups implements Groups {
     return groups.exportOffsets(partition);
   }
 
+  @Override
+  public CompletionStage<Optional<Set<String>>> readByShareGroups() {
+    return QueueTopicSurvey.ask(log, peers);
+  }
+
   /// From now on this node answers the others.
   void serve() {
     // The class comes with the first question: with it come the messages of Kafka's whole protocol,
@@ -91,7 +99,7 @@ final class NodeGroups implements Groups {
     peers.serve(
         PeerService.GROUPS,
         (from, request, reply) -> new GroupRpc(groups).answer(from, request, reply));
-    QueueStatuses.serve(peers, groups.sharePartitions()::status);
+    QueueStatuses.serve(peers, admin.listings(), groups.sharePartitions()::status);
   }
 
   @Override

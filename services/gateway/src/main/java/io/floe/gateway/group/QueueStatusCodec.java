@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// A flag precedes each optional field. A response omits the partitions that the node could not
-/// report in time, and is empty if the node does not know the format.
+/// report in time, and is empty if the node does not know the format. [QueueTopicSurvey] has format
+/// 2.
 ///
 /// Errors: `MalformedBytes`.
 final class QueueStatusCodec {

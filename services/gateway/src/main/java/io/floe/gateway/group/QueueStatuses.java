@@ -93,17 +93,23 @@ final class QueueStatuses {
   /// @param local the status of a group's partition on this node
   static void serve(
       PeerRpc peers,
+      GroupListings listings,
       BiFunction<String, PartitionId, CompletionStage<Optional<QueueStatus>>> local) {
     peers.serve(
         PeerService.SHARE_STATUS,
         (_, request, reply) ->
-            Thread.startVirtualThread(() -> reply.send(ByteBuffer.wrap(respond(request, local)))));
+            Thread.startVirtualThread(
+                () -> reply.send(ByteBuffer.wrap(respond(request, listings, local)))));
   }
 
   private static byte[] respond(
       ByteBuffer bytes,
+      GroupListings listings,
       BiFunction<String, PartitionId, CompletionStage<Optional<QueueStatus>>> local) {
     try {
+      if (bytes.get(bytes.position()) == QueueTopicSurvey.FORMAT) {
+        return QueueTopicSurvey.encode(listings.queueTopics(QueueTopicSurvey.BUDGET));
+      }
       QueueStatusCodec.Request request = QueueStatusCodec.decodeRequest(bytes(bytes));
       Map<PartitionId, CompletableFuture<Optional<QueueStatus>>> pending = new HashMap<>();
       for (PartitionId id : request.partitions()) {
@@ -127,7 +133,7 @@ final class QueueStatuses {
     }
   }
 
-  private static byte[] bytes(ByteBuffer buffer) {
+  static byte[] bytes(ByteBuffer buffer) {
     byte[] bytes = new byte[buffer.remaining()];
     buffer.get(bytes);
     return bytes;

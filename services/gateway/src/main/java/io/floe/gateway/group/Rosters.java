@@ -144,7 +144,9 @@ final class Rosters {
 
   static Roster of(ShareGroupDescribeResponseData.DescribedGroup group, MetadataState state) {
     List<Member> members = new ArrayList<>();
+    Set<String> subscriptions = new HashSet<>();
     for (var member : group.members()) {
+      subscriptions.addAll(member.subscribedTopicNames());
       SortedSet<GroupPartition> assigned = new TreeSet<>();
       for (var topic : member.assignment().topicPartitions()) {
         addExisting(assigned, topic.topicName(), topic.partitions(), state);
@@ -158,7 +160,7 @@ final class Rosters {
         group.groupState(),
         group.assignorName(),
         members,
-        null);
+        subscriptions);
   }
 
   private static Map<String, List<String>> sourcesBySubtopology(

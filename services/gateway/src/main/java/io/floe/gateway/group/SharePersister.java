@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -244,8 +245,10 @@ final class SharePersister implements Persister {
       Supplier<CompletableFuture<List<TopicData<R>>>> attempt,
       ToIntFunction<R> errorOf,
       long deadlineNanos) {
+    // A coordinator that hangs must not extend the deadline by the timeout of the last attempt.
     return attempt
         .get()
+        .orTimeout(Math.max(0, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS)
         .thenApply(topics -> requireAnswered(topics, errorOf))
         .exceptionallyCompose(
             failure ->
@@ -253,7 +256,9 @@ final class SharePersister implements Persister {
                     ? CompletableFuture.failedFuture(
                         Errors.COORDINATOR_NOT_AVAILABLE.exception(
                             "a share coordinator is unavailable: "
-                                + Errors.maybeUnwrapException(failure).getMessage()))
+                                + Objects.requireNonNullElse(
+                                    Errors.maybeUnwrapException(failure).getMessage(),
+                                    "it did not respond")))
                     : CompletableFuture.runAsync(
                             () -> {},
                             CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS))

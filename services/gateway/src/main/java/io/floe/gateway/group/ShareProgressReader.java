@@ -1,7 +1,10 @@
 package io.floe.gateway.group;
 
 import io.floe.api.group.GroupPartition;
+import io.floe.gateway.lag.Leaders;
 import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.OffsetGaps;
+import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
 import java.time.Duration;
 import java.util.HashMap;
@@ -40,8 +43,10 @@ final class ShareProgressReader {
   private static final int GROUPS_AT_ONCE = 8;
 
   private final ConsumerGroups groups;
+  private final Leaders leaders;
 
-  ShareProgressReader(ConsumerGroups groups) {
+  ShareProgressReader(ConsumerGroups groups, Leaders leaders) {
+    this.leaders = leaders;
     this.groups = groups;
   }
 
@@ -58,7 +63,8 @@ final class ShareProgressReader {
   }
 
   StoredGroup read(StoredGroup group, MetadataState state, long deadlineNanos) {
-    Summary summary = await(() -> summary(group.roster().id(), state), deadlineNanos);
+    String id = group.roster().id();
+    Summary summary = summary(id, state, deadlineNanos);
     if (summary == null) {
       return group;
     }
@@ -74,6 +80,30 @@ final class ShareProgressReader {
             .forEach(each -> unreadable.add(new GroupPartition(topic.name(), each.partition())));
       }
     }
+    ExpectedStarts expected = new ExpectedStarts(groups.configs().queue(id).startAge());
+    Map<GroupPartition, OffsetGaps> gaps = new HashMap<>();
+    Set<String> known = new HashSet<>();
+    unreadable.forEach(partition -> known.add(partition.topic()));
+    for (String name :
+        Objects.requireNonNullElse(group.roster().subscriptions(), Set.<String>of())) {
+      if (state.topic(name) != null) {
+        offsets.putIfAbsent(name, new TreeMap<>());
+      }
+    }
+    for (String name : offsets.keySet()) {
+      TopicRecord topic = Objects.requireNonNull(state.topic(name));
+      for (PartitionRecord each : topic.partitions()) {
+        GroupPartition partition = new GroupPartition(name, each.index());
+        if (!each.gaps().isEmpty()) {
+          gaps.put(partition, OffsetGaps.of(each));
+        }
+        if (!known.contains(name)) {
+          expected.unread(topic, each.index());
+        } else if (!unreadable.contains(partition)) {
+          expected.added(partition);
+        }
+      }
+    }
     Map<GroupPartition, Integer> finished = new HashMap<>();
     for (var ofTopic : summary.answered()) {
       TopicRecord topic = state.topic(MetadataImages.topicId(ofTopic.topicId()));
@@ -82,36 +112,58 @@ final class ShareProgressReader {
       }
       for (var stored : ofTopic.partitions()) {
         GroupPartition partition = new GroupPartition(topic.name(), stored.partition());
-        if (stored.errorCode() == Errors.NONE.code()
-            && unreadable.remove(partition)
-            && stored.startOffset() >= 0) {
+        if (stored.errorCode() != Errors.NONE.code() || !unreadable.remove(partition)) {
+          continue;
+        }
+        if (stored.startOffset() < 0) {
+          expected.unread(topic, partition.index());
+        } else {
           Objects.requireNonNull(offsets.get(topic.name()))
               .put(partition.index(), stored.startOffset());
           finished.put(partition, Math.max(0, stored.deliveryCompleteCount()));
         }
       }
     }
-    return new StoredGroup(group.roster(), offsets, new ShareProgress(finished, unreadable, true));
+    Map<GroupPartition, Long> starts =
+        expected.resolve(leaders, System.nanoTime() - deadlineNanos < 0);
+    return new StoredGroup(
+        group.roster(), offsets, new ShareProgress(finished, starts, gaps, unreadable, true));
   }
 
   /// All partitions of a group, and the states of those whose share coordinator has responded.
+  ///
+  /// @param isFinal false if the share coordinators are still to be asked
   private record Summary(
       ReadShareGroupStateSummaryParameters requested,
-      List<TopicData<PartitionStateSummaryData>> answered) {}
+      List<TopicData<PartitionStateSummaryData>> answered,
+      boolean isFinal) {}
 
-  private CompletableFuture<Summary> summary(String id, MetadataState state) {
+  /// Null if not even the group's partitions are known by the deadline.
+  private @Nullable Summary summary(String id, MetadataState state, long deadlineNanos) {
+    Summary listed = await(() -> orPartial(partitions(id, state)), deadlineNanos);
+    if (listed == null || listed.isFinal()) {
+      return listed;
+    }
+    Summary read = await(() -> orPartial(states(listed.requested())), deadlineNanos);
+    return read == null ? listed : read;
+  }
+
+  private CompletableFuture<Summary> partitions(String id, MetadataState state) {
     return groups
         .service()
         .describeShareGroupAllOffsets(
             GroupReader.context(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS),
             new DescribeShareGroupOffsetsRequestGroup().setGroupId(id).setTopics(null))
-        .thenCompose(listed -> states(request(id, listed, state)))
-        .exceptionallyCompose(
-            failure ->
-                Errors.maybeUnwrapException(failure) instanceof PartialSummaryException partial
-                    ? CompletableFuture.completedFuture(
-                        new Summary(partial.requested, partial.answered.topicsData()))
-                    : CompletableFuture.failedFuture(failure));
+        .thenApply(listed -> new Summary(request(id, listed, state), List.of(), false));
+  }
+
+  private static CompletableFuture<Summary> orPartial(CompletableFuture<Summary> summary) {
+    return summary.exceptionallyCompose(
+        failure ->
+            Errors.maybeUnwrapException(failure) instanceof PartialSummaryException partial
+                ? CompletableFuture.completedFuture(
+                    new Summary(partial.requested, partial.answered.topicsData(), true))
+                : CompletableFuture.failedFuture(failure));
   }
 
   /// Names the listed partitions that exist.
@@ -135,11 +187,11 @@ final class ShareProgressReader {
 
   private CompletableFuture<Summary> states(ReadShareGroupStateSummaryParameters request) {
     return request.groupTopicPartitionData().topicsData().isEmpty()
-        ? CompletableFuture.completedFuture(new Summary(request, List.of()))
+        ? CompletableFuture.completedFuture(new Summary(request, List.of(), true))
         : groups
             .persister()
             .readSummary(request)
-            .thenApply(result -> new Summary(request, result.topicsData()));
+            .thenApply(result -> new Summary(request, result.topicsData(), true));
   }
 
   /// Null if the request fails or is late. It is not sent after the deadline.

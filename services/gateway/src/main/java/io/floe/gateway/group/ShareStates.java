@@ -10,6 +10,7 @@ import io.floe.gateway.share.ShareKey;
 import io.floe.gateway.share.StateStore;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.OffsetGaps;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.share.RecordState;
@@ -148,7 +149,8 @@ final class ShareStates implements StateStore {
             .setLeaderEpoch(leaderEpoch)
             .setStateEpoch(stateEpoch)
             .setStartOffset(state.startOffset())
-            .setDeliveryCompleteCount(state.finishedCount())
+            .setDeliveryCompleteCount(
+                state.finishedCount(OffsetGaps.of(log.metadata().partition(key.partition()))))
             .setStateBatches(state.ranges().stream().map(ShareStates::batch).toList());
     var topic =
         new WriteShareGroupStateRequestData.WriteStateData()

@@ -2,6 +2,8 @@ package io.floe.gateway.group;
 
 import io.floe.api.group.GroupDescription.Member;
 import io.floe.api.group.GroupPartition;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +30,24 @@ record StoredGroup(
       @Nullable String assignor,
       List<Member> members,
       @Nullable Set<String> subscriptions) {}
+
+  /// The offsets in a topic from which the lag is measured.
+  Map<Integer, Long> positions(String topic) {
+    Map<Integer, Long> committed = offsets.getOrDefault(topic, Collections.emptySortedMap());
+    if (share == null || share.expectedStarts().isEmpty()) {
+      return committed;
+    }
+    Map<Integer, Long> all = new HashMap<>(committed);
+    share
+        .expectedStarts()
+        .forEach(
+            (partition, offset) -> {
+              if (partition.topic().equals(topic) && offset != ShareProgress.NOT_FOUND) {
+                all.put(partition.index(), offset);
+              }
+            });
+    return all;
+  }
 
   @Nullable Long committed(GroupPartition partition) {
     Map<Integer, Long> ofTopic = offsets.get(partition.topic());

@@ -1,7 +1,6 @@
 package io.floe.gateway.share;
 
 import io.floe.model.batch.BatchBuilder;
-import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordCursor;
 import io.floe.model.batch.RecordHeader;
@@ -9,13 +8,18 @@ import io.floe.model.share.DeadLetter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Builds one batch of dead letters, with the headers of KIP-1191.
+/// Builds one batch of dead letters that its topic takes, with the headers of KIP-1191. A letter
+/// whose copy the topic cannot take is written without it.
 ///
 /// Thread-safety: none.
 final class DeadLetterBatch {
+  /// Bounds the copies of a batch before compression. Only a first letter can be larger.
+  private static final int COPIES_BYTES_MAX = 1 << 20;
+
   private static final String PREFIX = "__dlq.errors.";
   // Kafka's texts, which consumers of the topic may match.
   private static final String REJECTED = "Offset rejected by client.";
@@ -24,74 +28,145 @@ final class DeadLetterBatch {
   private final ShareKey key;
   private final String topic;
   private final List<DeadLetter> letters;
-  private final int bytesMax;
-  private final BatchBuilder batch;
-  private final long nowMillis;
+  private final DeadLetterTarget target;
+  private final boolean takesLargeCopy;
+  private final long nowMillis = System.currentTimeMillis();
+
+  /// For each of the first letters: its record, or null.
+  private final List<@Nullable Copy> copies = new ArrayList<>();
+
+  private long copiesBytes;
+
+  /// The letters that a batch holds.
+  ///
+  /// @param isWhole whether these are all that were added
+  record Built(ByteBuffer batch, List<DeadLetter> letters, boolean isWhole) {}
+
+  private record Copy(
+      @Nullable ByteBuffer key,
+      @Nullable ByteBuffer value,
+      List<RecordHeader> headers,
+      ShareReader.Origin origin,
+      int sizeBytes) {}
 
   /// Begins an empty batch.
   ///
   /// @param topic of the records
   /// @param letters ascending
+  /// @param takesLargeCopy without it, the batch stays empty if its first record is large
   DeadLetterBatch(
-      ShareKey key, String topic, List<DeadLetter> letters, int bytesMax, long nowMillis) {
+      ShareKey key,
+      String topic,
+      List<DeadLetter> letters,
+      DeadLetterTarget target,
+      boolean takesLargeCopy) {
     this.key = key;
     this.topic = topic;
     this.letters = letters;
-    this.bytesMax = bytesMax;
-    this.nowMillis = nowMillis;
-    batch = new BatchBuilder(Compression.NONE, bytesMax);
+    this.target = target;
+    this.takesLargeCopy = takesLargeCopy;
   }
 
-  /// Adds the letter of a record with a copy of it, or without one if the copy alone is too large.
+  boolean isEmpty() {
+    return copies.isEmpty();
+  }
+
+  /// Adds the letter of a record with a copy of it.
   ///
   /// @return false if the batch is full
-  boolean addCopy(RecordCursor record) {
-    if (!addWithoutCopies(record.offset())) {
+  boolean addCopy(RecordCursor record, ShareReader.Origin origin) {
+    addWithoutCopies(record.offset());
+    if (copiesBytes + record.recordSize() > COPIES_BYTES_MAX && !(isEmpty() && takesLargeCopy)) {
       return false;
     }
-    List<RecordHeader> context = context(letters.get(batch.recordCount()));
-    long copyBytes = sizeBytes(context) + record.contentSize();
-    if (BatchHeader.SIZE_BYTES + copyBytes > bytesMax) {
-      return add(null, null, context, sizeBytes(context));
-    }
-    List<RecordHeader> headers = new ArrayList<>(record.headers());
-    // A name that is not UTF-8 grows when it is encoded again.
-    long namesBytes = headers.stream().mapToLong(DeadLetterBatch::replacementBytes).sum();
-    if (BatchHeader.SIZE_BYTES + copyBytes + namesBytes > bytesMax) {
-      return add(null, null, context, sizeBytes(context));
-    }
-    headers.addAll(context);
-    return add(record.key(), record.value(), headers, copyBytes + namesBytes);
+    copiesBytes += record.recordSize();
+    List<RecordHeader> headers =
+        record.headers().stream()
+            .map(header -> new RecordHeader(header.key(), copyOf(header.value())))
+            .toList();
+    copies.add(
+        new Copy(
+            copyOf(record.key()), copyOf(record.value()), headers, origin, record.recordSize()));
+    return true;
   }
 
-  private static long replacementBytes(RecordHeader header) {
-    return 3 * header.key().chars().filter(c -> c == 0xFFFD).count();
+  private static @Nullable ByteBuffer copyOf(@Nullable ByteBuffer bytes) {
+    return bytes == null
+        ? null
+        : ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
   }
 
   /// Adds the letters below an offset that are not added yet, with headers only.
-  ///
-  /// @return false if the batch is full
-  boolean addWithoutCopies(long endOffset) {
-    while (batch.recordCount() < letters.size()
-        && letters.get(batch.recordCount()).offset() < endOffset) {
-      List<RecordHeader> context = context(letters.get(batch.recordCount()));
-      if (!add(null, null, context, sizeBytes(context))) {
-        return false;
-      }
+  void addWithoutCopies(long endOffset) {
+    while (copies.size() < letters.size() && letters.get(copies.size()).offset() < endOffset) {
+      copies.add(null);
     }
-    return true;
   }
 
-  private boolean add(
-      @Nullable ByteBuffer recordKey,
-      @Nullable ByteBuffer value,
-      List<RecordHeader> headers,
-      long sizeBytes) {
-    if (!batch.isEmpty() && batch.sizeBytes() + sizeBytes > bytesMax) {
-      return false;
+  /// Builds a batch of the first letters that were added, and at least one.
+  ///
+  /// Errors: `IllegalStateException` if the topic does not even take a letter without a copy.
+  Built build() {
+    Compression codec = target.codec(Compression.NONE);
+    for (int count = copies.size(); count > 0; count /= 2) {
+      ByteBuffer batch = encode(copies.subList(0, count), codec);
+      if (target.refusal(batch, false) == null) {
+        return built(batch, count);
+      }
     }
-    batch.append(nowMillis, recordKey, value, headers);
-    return true;
+    Copy copy = copies.getFirst();
+    if (copy != null) {
+      ByteBuffer batch = encode(copies.subList(0, 1), target.codec(copy.origin().compression()));
+      if (target.refusal(batch, target.wouldTake(copy.origin(), copy.sizeBytes())) == null) {
+        return built(batch, 1);
+      }
+    }
+    ByteBuffer batch = encode(Collections.<@Nullable Copy>singletonList(null), codec);
+    String refusal = target.refusal(batch, true);
+    if (refusal != null) {
+      throw DeadLetters.refused(target.topic().name(), "takes no dead letter: " + refusal);
+    }
+    return built(batch, 1);
+  }
+
+  private Built built(ByteBuffer batch, int count) {
+    return new Built(batch, letters.subList(0, count), count == copies.size());
+  }
+
+  private ByteBuffer encode(List<@Nullable Copy> first, Compression codec) {
+    BatchBuilder batch = new BatchBuilder(codec, Integer.MAX_VALUE);
+    for (int i = 0; i < first.size(); i++) {
+      append(batch, letters.get(i), first.get(i));
+    }
+    return batch.build(codec, target.topic().compressionLevel(codec));
+  }
+
+  private void append(BatchBuilder batch, DeadLetter letter, @Nullable Copy copy) {
+    ByteBuffer letterKey = copy == null ? null : copy.key();
+    ByteBuffer value = copy == null ? null : copy.value();
+    List<RecordHeader> headers = new ArrayList<>(copy == null ? List.of() : copy.headers());
+    headers.addAll(context(letter));
+    if (target.topic().isCompacted()) {
+      // The topic refuses a record without a key, and removes one without a value.
+      if (letterKey == null) {
+        letterKey =
+            text(
+                key.groupId()
+                    + "/"
+                    + topic
+                    + "/"
+                    + key.partition().index()
+                    + "/"
+                    + letter.offset());
+      }
+      if (value == null) {
+        value = ByteBuffer.allocate(0);
+        if (copy != null) {
+          headers.add(header("tombstone", true));
+        }
+      }
+    }
+    batch.append(nowMillis, letterKey, value, headers);
   }
 
   private List<RecordHeader> context(DeadLetter letter) {
@@ -105,26 +180,10 @@ final class DeadLetterBatch {
   }
 
   private static RecordHeader header(String name, Object value) {
-    return new RecordHeader(
-        PREFIX + name, ByteBuffer.wrap(value.toString().getBytes(StandardCharsets.UTF_8)));
+    return new RecordHeader(PREFIX + name, text(value.toString()));
   }
 
-  /// An upper bound for a record with only these headers.
-  private static long sizeBytes(List<RecordHeader> context) {
-    long sizeBytes = 32;
-    for (RecordHeader header : context) {
-      ByteBuffer value = header.value();
-      sizeBytes += 4 + header.key().length() + (value == null ? 0 : value.remaining());
-    }
-    return sizeBytes;
-  }
-
-  /// The letters in the batch.
-  List<DeadLetter> added() {
-    return letters.subList(0, batch.recordCount());
-  }
-
-  ByteBuffer build() {
-    return batch.build();
+  private static ByteBuffer text(String text) {
+    return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 }

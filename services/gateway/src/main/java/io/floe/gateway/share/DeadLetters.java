@@ -13,6 +13,7 @@ import io.floe.api.peer.PeerService;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.share.DeadLetter;
@@ -25,6 +26,9 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Appends dead letters, on the leader of their partition.
 ///
@@ -37,13 +41,13 @@ import java.util.concurrent.Executor;
 final class DeadLetters {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /// Below the limit of a message between nodes.
-  private static final int BATCH_BYTES_MAX = 16 << 20;
-
   private final LogService node;
   private final QueueSettings settings;
   private final Executor readers;
   private final Admission admission = new Admission();
+
+  /// A record may take 64 MiB once it is decompressed, and its letter holds it several times.
+  private final Semaphore largeCopies = new Semaphore(1, true);
 
   DeadLetters(LogService node, QueueSettings settings, Executor readers) {
     this.node = node;
@@ -51,10 +55,14 @@ final class DeadLetters {
     this.readers = readers;
   }
 
-  /// Writes the first letters, as many as fit into one batch.
+  /// The outcome of a write.
   ///
-  /// @return those that are committed; fails if none is known to be
-  CompletableFuture<List<DeadLetter>> write(
+  /// @param letters those that are committed
+  /// @param unreadable set if the record of the next letter could not be read for its copy
+  record Written(List<DeadLetter> letters, ShareReader.@Nullable Unreadable unreadable) {}
+
+  /// Writes the first letters, as many as fit into one batch. Fails if the topic takes none.
+  CompletableFuture<Written> write(
       ShareKey key,
       String topic,
       ShareReader reader,
@@ -62,22 +70,53 @@ final class DeadLetters {
       List<DeadLetter> letters) {
     return CompletableFuture.supplyAsync(
         () -> {
-          TopicRecord target = target(Objects.requireNonNull(config.deadLetterTopic()));
-          long recordBytesMax = target.number(TopicConfigs.MAX_DECOMPRESSED_MESSAGE_BYTES);
-          int bytesMax =
-              (int) Math.min(Math.min(target.batchBytesMax(), BATCH_BYTES_MAX), recordBytesMax);
-          DeadLetterBatch batch =
-              new DeadLetterBatch(key, topic, letters, bytesMax, System.currentTimeMillis());
-          long end =
-              config.copiesRecords()
-                  ? reader.forEach(
-                      letters.stream().map(DeadLetter::offset).toList(), batch::addCopy)
-                  : Long.MAX_VALUE;
-          var _ = batch.addWithoutCopies(end);
-          send(target, key.partition().index() % target.partitions().size(), batch.build());
-          return batch.added();
+          DeadLetterTarget target =
+              new DeadLetterTarget(
+                  target(Objects.requireNonNull(config.deadLetterTopic())),
+                  admission,
+                  node.log().metadata().featureLevel().isAtLeast(FeatureLevel.RELEASE_0_4));
+          DeadLetterBatch batch = new DeadLetterBatch(key, topic, letters, target, false);
+          ShareReader.Unreadable unreadable = null;
+          if (config.copiesRecords()) {
+            unreadable = addCopies(batch, reader, letters);
+          } else {
+            batch.addWithoutCopies(Long.MAX_VALUE);
+          }
+          DeadLetterBatch.Built built = batch.isEmpty() ? null : batch.build();
+          if (built == null && unreadable == null) {
+            largeCopies.acquireUninterruptibly();
+            try {
+              List<DeadLetter> first = letters.subList(0, 1);
+              batch = new DeadLetterBatch(key, topic, first, target, true);
+              unreadable = addCopies(batch, reader, first);
+              built = batch.isEmpty() ? null : batch.build();
+            } finally {
+              largeCopies.release();
+            }
+          }
+          if (built == null) {
+            return new Written(List.of(), unreadable);
+          }
+          int index = key.partition().index() % target.topic().partitions().size();
+          send(target.topic(), index, built.batch());
+          // Letters that did not fit come before the unreadable record, and must not be passed
+          // over.
+          return new Written(built.letters(), built.isWhole() ? unreadable : null);
         },
         Thread::startVirtualThread);
+  }
+
+  /// Returns what ended the reading early, or null.
+  private static ShareReader.@Nullable Unreadable addCopies(
+      DeadLetterBatch batch, ShareReader reader, List<DeadLetter> letters) {
+    try {
+      List<Long> offsets = letters.stream().map(DeadLetter::offset).toList();
+      batch.addWithoutCopies(reader.forEach(offsets, batch::addCopy));
+      return null;
+    } catch (ShareReader.Unreadable e) {
+      batch.addWithoutCopies(e.offset());
+      return e;
+    }
   }
 
   private TopicRecord target(String name) {
@@ -88,7 +127,15 @@ final class DeadLetters {
     if (settings.createsDeadLetterTopics() && node.log().metadata().topic(name) == null) {
       TopicSpec spec = TopicSpec.of(name, 1, settings.replicationFactor(), Map.of(enable, "true"));
       AdminResult result =
-          node.admin().createTopic(Caller.NODE, spec, false).toCompletableFuture().join();
+          node.admin()
+              .createTopic(Caller.NODE, spec, false)
+              .toCompletableFuture()
+              .copy()
+              .completeOnTimeout(
+                  new AdminResult.Refused(AdminResult.Reason.CONFLICT, "the request timed out"),
+                  TIMEOUT.toMillis(),
+                  TimeUnit.MILLISECONDS)
+              .join();
       if (result instanceof AdminResult.Refused refused
           && refused.reason() != AdminResult.Reason.TOPIC_EXISTS) {
         throw refused(name, "cannot be created: " + refused.message());
@@ -135,7 +182,7 @@ final class DeadLetters {
     }
   }
 
-  private static RuntimeException refused(String topic, String reason) {
+  static RuntimeException refused(String topic, String reason) {
     return new IllegalStateException("the dead-letter topic " + topic + " " + reason);
   }
 
@@ -159,7 +206,7 @@ final class DeadLetters {
       return CompletableFuture.completedFuture("its leader has changed");
     }
     CompletableFuture<String> response = new CompletableFuture<>();
-    switch (admission.check(topic, request.slice())) {
+    switch (admission.check(DeadLetterTarget.withoutSizeLimits(topic), request.slice())) {
       case Admission.Refused refused -> response.complete("refused: " + refused.message());
       case Admission.Admitted admitted ->
           admitted.appendTo(log, result -> response.complete(describe(result)));

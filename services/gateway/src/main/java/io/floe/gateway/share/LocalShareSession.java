@@ -2,6 +2,7 @@ package io.floe.gateway.share;
 
 import io.floe.api.log.PartitionLog;
 import io.floe.api.share.AcquiredRecords;
+import io.floe.api.share.Backlog;
 import io.floe.api.share.ShareError;
 import io.floe.api.share.ShareException;
 import io.floe.api.share.ShareSession;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 
 /// A [ShareSession] on the share partitions of this node.
 ///
@@ -76,6 +78,30 @@ final class LocalShareSession implements ShareSession {
   @Override
   public CompletionStage<AcquiredRecords> acquire(
       PartitionId id, int recordsMax, boolean completesBatch, int bytesMax) {
+    return whenOpen(
+        id,
+        AcquiredRecords.NONE,
+        known ->
+            known
+                .partition
+                .acquire(owner, recordsMax, completesBatch, bytesMax)
+                .thenApply(
+                    records -> {
+                      if (!records.isEmpty()) {
+                        known.hasAcquired = true;
+                      }
+                      return records;
+                    }));
+  }
+
+  @Override
+  public CompletionStage<Backlog> backlog(PartitionId id, int recordsMax, int bytesMax) {
+    return whenOpen(
+        id, Backlog.NONE, known -> known.partition.backlog(owner, recordsMax, bytesMax));
+  }
+
+  private <T> CompletionStage<T> whenOpen(
+      PartitionId id, T nothing, Function<Joined, CompletionStage<T>> call) {
     Joined known;
     try {
       known = join(id);
@@ -83,23 +109,14 @@ final class LocalShareSession implements ShareSession {
       return CompletableFuture.failedFuture(refusal);
     }
     ShareException ended = known.partition.closed();
-    if (ended != null) {
-      joined.remove(id, known);
-      // A member without locks need not hear that an outdated state was dropped.
-      return known.partition.wasLoaded() && !known.hasAcquired
-          ? CompletableFuture.completedFuture(AcquiredRecords.NONE)
-          : CompletableFuture.failedFuture(ended);
+    if (ended == null) {
+      return call.apply(known);
     }
-    return known
-        .partition
-        .acquire(owner, recordsMax, completesBatch, bytesMax)
-        .thenApply(
-            records -> {
-              if (!records.isEmpty()) {
-                known.hasAcquired = true;
-              }
-              return records;
-            });
+    joined.remove(id, known);
+    // A member without locks need not hear that an outdated state was dropped.
+    return known.partition.wasLoaded() && !known.hasAcquired
+        ? CompletableFuture.completedFuture(nothing)
+        : CompletableFuture.failedFuture(ended);
   }
 
   @Override

@@ -14,9 +14,14 @@ final class Problems {
   private final Map<Problem.Kind, Long> pausedUntil = new EnumMap<>(Problem.Kind.class);
 
   void failed(Problem.Kind kind, String text, long nowMillis) {
+    report(kind, text, nowMillis);
+    pause(kind, nowMillis + kind.pauseMillis);
+  }
+
+  /// As [#failed], without a pause.
+  void report(Problem.Kind kind, String text, long nowMillis) {
     Problem before = current.get(kind);
     current.put(kind, new Problem(kind, text, before == null ? nowMillis : before.sinceMillis()));
-    pause(kind, nowMillis + kind.pauseMillis);
   }
 
   void succeeded(Problem.Kind kind) {

@@ -39,7 +39,11 @@ final class ShareMonitor implements MetricSource, FindingSource {
   /// Counters outlive their partitions by this much, so that a scrape sees their last values.
   private static final long COUNTER_MILLIS = 600_000;
 
+  /// A refused member asks again much sooner.
+  private static final long REFUSAL_MILLIS = 10_000;
+
   private final Collection<SharePartition> partitions;
+  private final Map<String, Refusal> refusedTopics = new ConcurrentHashMap<>();
   private final IntSupplier sessions;
   private final Map<Queue, Counters> counters = new ConcurrentHashMap<>();
   private Set<Reported> logged = Set.of();
@@ -50,6 +54,8 @@ final class ShareMonitor implements MetricSource, FindingSource {
       return new Queue(partition.key().groupId(), partition.topic());
     }
   }
+
+  private record Refusal(String reason, long atMillis) {}
 
   private record Reported(Queue queue, Problem.Kind kind) {}
 
@@ -75,6 +81,16 @@ final class ShareMonitor implements MetricSource, FindingSource {
     Queue queue = new Queue(key.groupId(), topic);
     return (outcome, records) ->
         Objects.requireNonNull(countersOf(queue).records.get(outcome)).add(records);
+  }
+
+  /// Notes that a member has asked for a topic that cannot be a queue.
+  void refused(String topic, String reason) {
+    if (refusedTopics.put(topic, new Refusal(reason, ShareRuntime.nowMillis())) == null) {
+      LOG.atWarn()
+          .addKeyValue("topic", topic)
+          .addKeyValue("cause", reason)
+          .log("members of a share group get no records");
+    }
   }
 
   private Counters countersOf(Queue queue) {
@@ -168,8 +184,23 @@ final class ShareMonitor implements MetricSource, FindingSource {
             current.add(finding(reported, names, text));
           }
         });
+    refusedTopics.values().removeIf(refusal -> now - refusal.atMillis() > REFUSAL_MILLIS);
+    refusedTopics.values().stream()
+        .limit(FINDINGS_MAX)
+        .forEach(refusal -> current.add(finding(refusal)));
     logged = affected.keySet();
     findings = current;
+  }
+
+  private static Finding finding(Refusal refusal) {
+    return new Finding(
+        Severity.ERROR,
+        "SHARE_PARTITION_UNAVAILABLE",
+        List.of(),
+        0,
+        List.of(),
+        "members of a share group get no records, because " + refusal.reason(),
+        "Set floe.durability=synced on the topic. The members then continue by themselves.");
   }
 
   private static Finding finding(Reported reported, List<PartitionName> names, String text) {
@@ -191,6 +222,7 @@ final class ShareMonitor implements MetricSource, FindingSource {
         switch (reported.kind()) {
           case DEAD_LETTERS ->
               "Create or repair the dead-letter topic, with errors.deadletterqueue.group.enable=true."
+                  + " If a record cannot be copied, see the other findings about its partition."
                   + " No record is dropped meanwhile. To finish the records without dead letters,"
                   + " unset the group's errors.deadletterqueue.topic.name.";
           case READ ->

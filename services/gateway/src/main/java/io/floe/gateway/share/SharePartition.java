@@ -3,10 +3,13 @@ package io.floe.gateway.share;
 import io.floe.api.group.Groups;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.share.AcquiredRecords;
+import io.floe.api.share.Backlog;
 import io.floe.api.share.QueueStatus;
 import io.floe.api.share.ShareError;
 import io.floe.api.share.ShareException;
 import io.floe.gateway.share.Problem.Kind;
+import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.OffsetGaps;
 import io.floe.model.share.AcknowledgeResult;
 import io.floe.model.share.Acknowledgement;
 import io.floe.model.share.AcquiredRange;
@@ -21,6 +24,7 @@ import io.floe.model.share.ShareRules;
 import io.floe.model.share.ShareState;
 import io.floe.model.share.ShareStatus;
 import io.floe.model.transaction.Isolation;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -29,7 +33,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -54,6 +57,10 @@ final class SharePartition {
   private static final int EMPTY_SCANS_MAX = 8;
 
   private static final long EMPTY_SCAN_PAUSE_MILLIS = 10;
+
+  /// A read may wait for another node or the object store. By now a default lock has expired.
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+
   private static final long UNLOAD_IDLE_MILLIS = 5_000;
   private static final long PROBE_IDLE_MILLIS = 60_000;
   private static final LockOwner PROBE = new LockOwner(0, "");
@@ -74,7 +81,7 @@ final class SharePartition {
   private int stateEpoch;
   private volatile @Nullable ShareException closed;
   private boolean isLoading;
-  private @Nullable CompletableFuture<Void> scan;
+  private @Nullable CompletableFuture<Integer> scan;
   private int emptyScans;
 
   /// False while the log is known to have nothing at the scan offset.
@@ -83,6 +90,10 @@ final class SharePartition {
   private PartitionLog.@Nullable Wait logWait;
   private boolean mayHaveDeadLetters;
   private boolean isWritingDeadLetters;
+
+  /// Above 0 while the dead letters after an unreadable record are written.
+  private long deadLettersFrom;
+
   private boolean hasFailedDeliveries;
   private @Nullable Future<?> timer;
   private long timerMillis = SharePartitionCore.NEVER;
@@ -102,7 +113,7 @@ final class SharePartition {
     this.runtime = runtime;
     this.counter = counter;
     epoch = log.epoch();
-    reader = new ShareReader(log, runtime.readers());
+    reader = new ShareReader(log, runtime.readers(), READ_TIMEOUT);
     config = runtime.configs().apply(key.groupId());
   }
 
@@ -177,16 +188,48 @@ final class SharePartition {
 
   CompletableFuture<AcquiredRecords> acquire(
       LockOwner member, int recordsMax, boolean completesBatch, int bytesMax) {
-    CompletableFuture<Void> scanned = scanFor(member, recordsMax);
+    return fillWindow(member, recordsMax, bytesMax)
+        .thenCompose(_ -> deliver(member, recordsMax, completesBatch, bytesMax));
+  }
+
+  CompletableFuture<Backlog> backlog(LockOwner member, int recordsMax, int bytesMax) {
+    return fillWindow(member, recordsMax, bytesMax)
+        .thenApply(
+            _ -> {
+              int records;
+              long offset;
+              synchronized (this) {
+                if (core == null || !mayAcquire(member)) {
+                  return Backlog.NONE;
+                }
+                records = core.eligibleCount(recordsMax);
+                offset = core.firstEligibleOffset();
+              }
+              return records == 0
+                  ? Backlog.NONE
+                  : new Backlog(records, log.readableBytes(offset, bytesMax));
+            });
+  }
+
+  /// Scans until the window has enough records or can get no more, or so many bytes are scanned. A
+  /// single read ends at a segment's end, and its size is only an estimate.
+  private CompletableFuture<Void> fillWindow(LockOwner member, int recordsMax, long bytesMax) {
+    CompletableFuture<Integer> scanned = scanFor(member, recordsMax);
     return scanned == null
-        ? deliver(member, recordsMax, completesBatch, bytesMax)
-        : scanned.thenCompose(_ -> deliver(member, recordsMax, completesBatch, bytesMax));
+        ? CompletableFuture.completedFuture(null)
+        : scanned.thenCompose(
+            bytes ->
+                bytes == 0 || bytes >= bytesMax
+                    ? CompletableFuture.completedFuture(null)
+                    : fillWindow(member, recordsMax, bytesMax - bytes));
   }
 
   /// Starts or joins a scan, unless the window has enough records or can get no more.
-  private @Nullable CompletableFuture<Void> scanFor(LockOwner member, int recordsMax) {
+  ///
+  /// @return the bytes that were read; 0 after a failure
+  private @Nullable CompletableFuture<Integer> scanFor(LockOwner member, int recordsMax) {
     long endOffset = log.highWatermark();
-    CompletableFuture<Void> done;
+    CompletableFuture<Integer> done;
     ScannedRecords records;
     Isolation isolation;
     synchronized (this) {
@@ -208,7 +251,13 @@ final class SharePartition {
     var _ =
         reader
             .scan(records, isolation)
-            .whenComplete((_, failure) -> onScanned(records, isolation, failure, done));
+            .whenComplete(
+                (bytes, failure) ->
+                    onScanned(
+                        records,
+                        isolation,
+                        failure,
+                        () -> done.complete(failure == null ? bytes : 0)));
     return done;
   }
 
@@ -217,10 +266,7 @@ final class SharePartition {
   }
 
   private void onScanned(
-      ScannedRecords records,
-      Isolation isolation,
-      @Nullable Throwable failure,
-      CompletableFuture<Void> done) {
+      ScannedRecords records, Isolation isolation, @Nullable Throwable failure, Runnable done) {
     long logStart = log.logStartOffset();
     long logEnd =
         isolation == Isolation.READ_COMMITTED ? log.lastStableOffset() : log.highWatermark();
@@ -230,7 +276,7 @@ final class SharePartition {
           SharePartitionCore loaded = loaded();
           scan = null;
           loaded.admit(records, now);
-          loaded.logStartsAt(logStart);
+          loaded.logStartsAt(logStart, gaps());
           long offset = loaded.scanOffset();
           boolean isEmpty = offset == records.fromOffset();
           emptyScans = isEmpty ? emptyScans + 1 : 0;
@@ -246,9 +292,9 @@ final class SharePartition {
               emptyScans = 0;
             }
           }
-          actions.add(() -> done.complete(null));
+          actions.add(done);
         });
-    done.complete(null);
+    done.run();
   }
 
   private void awaitLog(long offset, Isolation isolation) {
@@ -369,7 +415,7 @@ final class SharePartition {
   }
 
   private void advance(List<Runnable> actions) {
-    long deadlineMillis = problems.nextDeadlineMillis();
+    long deadlineMillis = SharePartitionCore.NEVER;
     if (core == null) {
       if (!isLoading && !members.isEmpty() && !problems.isPaused(Kind.STATE)) {
         isLoading = true;
@@ -383,8 +429,9 @@ final class SharePartition {
         actions.addFirst(() -> write(writtenEpoch, state));
       }
       beginDeadLetters(core, actions);
-      deadlineMillis = Math.min(deadlineMillis, core.nextDeadlineMillis());
+      deadlineMillis = core.nextDeadlineMillis();
     }
+    deadlineMillis = Math.min(deadlineMillis, problems.nextDeadlineMillis());
     if (deadlineMillis < timerMillis) {
       cancelTimer();
       timerMillis = deadlineMillis;
@@ -447,7 +494,18 @@ final class SharePartition {
     stateEpoch = stored.stateEpoch();
     core =
         new SharePartitionCore(stored.state(), config.policyFor(topic), ShareRules.SAFE, counter);
+    followFeatureLevel(core);
     members.forEach(core::join);
+  }
+
+  private void followFeatureLevel(SharePartitionCore loaded) {
+    if (runtime.metadata().get().featureLevel().isAtLeast(FeatureLevel.RELEASE_0_4)) {
+      loaded.liftSpanLimit();
+    }
+  }
+
+  private OffsetGaps gaps() {
+    return OffsetGaps.of(runtime.metadata().get().partition(key.partition()));
   }
 
   private void onStoreFailure(Throwable failure, List<Runnable> actions) {
@@ -497,10 +555,10 @@ final class SharePartition {
     if (!mayHaveDeadLetters || isWritingDeadLetters || problems.isPaused(Kind.DEAD_LETTERS)) {
       return;
     }
-    List<DeadLetter> letters = loaded.deadLetters(DEAD_LETTERS_MAX);
-    mayHaveDeadLetters = !letters.isEmpty();
+    List<DeadLetter> letters = loaded.deadLetters(deadLettersFrom, DEAD_LETTERS_MAX);
     if (letters.isEmpty()) {
-      problems.succeeded(Kind.DEAD_LETTERS);
+      mayHaveDeadLetters = deadLettersFrom > 0;
+      endDeadLetterPass();
       return;
     }
     isWritingDeadLetters = true;
@@ -519,8 +577,7 @@ final class SharePartition {
                         _ -> {
                           isWritingDeadLetters = false;
                           if (failure == null) {
-                            loaded().deadLettered(written);
-                            problems.succeeded(Kind.DEAD_LETTERS);
+                            onDeadLettersWritten(written);
                           } else {
                             problems.failed(
                                 Kind.DEAD_LETTERS,
@@ -528,6 +585,27 @@ final class SharePartition {
                                 ShareRuntime.nowMillis());
                           }
                         }));
+  }
+
+  private void onDeadLettersWritten(DeadLetters.Written written) {
+    loaded().deadLettered(written.letters());
+    ShareReader.Unreadable unreadable = written.unreadable();
+    if (unreadable == null) {
+      endDeadLetterPass();
+    } else {
+      deadLettersFrom = unreadable.nextOffset();
+      problems.report(Kind.DEAD_LETTERS, Problem.describe(unreadable), ShareRuntime.nowMillis());
+    }
+  }
+
+  /// The problem lasts while records were passed over, and those are tried again after a pause.
+  private void endDeadLetterPass() {
+    if (deadLettersFrom == 0) {
+      problems.succeeded(Kind.DEAD_LETTERS);
+    } else {
+      deadLettersFrom = 0;
+      problems.pause(Kind.DEAD_LETTERS, ShareRuntime.nowMillis() + Kind.DEAD_LETTERS.pauseMillis);
+    }
   }
 
   // ---- housekeeping
@@ -548,7 +626,8 @@ final class SharePartition {
           } else if (isUnused(now)) {
             close(reloaded("the share partition was not in use"), actions);
           } else if (core != null) {
-            core.logStartsAt(logStart);
+            followFeatureLevel(core);
+            core.logStartsAt(logStart, gaps());
           }
         });
   }
@@ -620,13 +699,13 @@ final class SharePartition {
       var _ =
           reader.forEach(
               offsets,
-              record -> {
+              (record, _) -> {
                 byte[] bytes = new byte[Math.clamp(record.keySize(), 0, QueueStatus.KEY_BYTES_MAX)];
                 record.buffer().get(record.contentPosition(), bytes);
                 keys.put(record.offset(), bytes);
                 return true;
               });
-    } catch (CompletionException _) {
+    } catch (ShareReader.Unreadable _) {
       // The offsets alone still tell which records block.
     }
     return keys;

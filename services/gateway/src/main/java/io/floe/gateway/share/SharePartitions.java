@@ -78,7 +78,7 @@ public final class SharePartitions implements AutoCloseable {
             1, Thread.ofPlatform().daemon().name("floe-share-timer").factory());
     timer.setRemoveOnCancelPolicy(true);
     DeadLetters deadLetters = new DeadLetters(node, settings, readers);
-    runtime = new ShareRuntime(store, deadLetters, configs, readers, timer);
+    runtime = new ShareRuntime(log::metadata, store, deadLetters, configs, readers, timer);
     monitor = new ShareMonitor(partitions.values(), sessions::get);
     node.peers()
         .serve(
@@ -112,7 +112,8 @@ public final class SharePartitions implements AutoCloseable {
     if (number == 1) {
       maintainPeriodically();
     }
-    return new LocalShareSession(this, groupId, new LockOwner(number, memberId));
+    boolean isTool = caller.clientId().endsWith(ShareGroups.TOOL_CLIENT_ID);
+    return new LocalShareSession(this, groupId, new LockOwner(number, memberId, isTool));
   }
 
   /// Why the cluster cannot have share groups yet, or null.
@@ -160,6 +161,9 @@ public final class SharePartitions implements AutoCloseable {
     ShareException refusal = whyNotServed(key.partition());
     PartitionLog served = log.partition(Caller.NODE, key.partition());
     TopicRecord topic = log.metadata().topic(key.partition().topic());
+    if (refusal != null && refusal.error() == ShareError.INVALID_REQUEST && topic != null) {
+      monitor.refused(topic.name(), String.valueOf(refusal.getMessage()));
+    }
     if (refusal != null || served == null || topic == null) {
       throw refusal == null ? notLeader() : refusal;
     }
@@ -176,15 +180,21 @@ public final class SharePartitions implements AutoCloseable {
                     key, topic.name(), served, runtime, monitor.counter(key, topic.name())));
   }
 
-  /// Empty unless the partition is in use on this node.
+  /// Empty unless the partition is in use on this node, or cannot be used.
   public CompletionStage<Optional<QueueStatus>> status(String groupId, PartitionId id) {
     SharePartition partition = partitions.get(new ShareKey(groupId, id));
-    ShareStatus records =
-        partition == null || partition.closed() != null ? null : partition.status();
-    if (partition == null || records == null) {
-      return CompletableFuture.completedFuture(Optional.empty());
+    if (partition == null || partition.closed() != null) {
+      TopicRecord topic = log.metadata().topic(id.topic());
+      return CompletableFuture.completedFuture(
+          Optional.ofNullable(topic == null ? null : whyNoQueue(topic))
+              .map(QueueStatus::notLoaded));
     }
-    String problem = partition.problems().stream().map(Problem::text).findFirst().orElse(null);
+    List<String> problems = partition.problems().stream().map(Problem::text).toList();
+    String problem = problems.isEmpty() ? null : String.join("; ", problems);
+    ShareStatus records = partition.status();
+    if (records == null) {
+      return CompletableFuture.completedFuture(Optional.of(QueueStatus.notLoaded(problem)));
+    }
     List<Long> offsets = records.blockers().stream().map(ShareStatus.Blocker::offset).toList();
     return CompletableFuture.supplyAsync(() -> partition.keys(offsets), Thread::startVirtualThread)
         .completeOnTimeout(Map.of(), 500, TimeUnit.MILLISECONDS)

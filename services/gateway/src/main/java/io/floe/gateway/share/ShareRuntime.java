@@ -1,12 +1,14 @@
 package io.floe.gateway.share;
 
 import io.floe.model.ScheduledTasks;
+import io.floe.model.metadata.MetadataState;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What the share partitions of a node have in common.
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param configs the present configs of a group
 /// @param readers threads that may wait for the disk
 record ShareRuntime(
+    Supplier<MetadataState> metadata,
     StateStore store,
     DeadLetters deadLetters,
     Function<String, QueueConfig> configs,

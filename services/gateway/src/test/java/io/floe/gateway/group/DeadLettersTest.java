@@ -9,11 +9,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.api.health.Findings;
 import io.floe.api.share.ShareFetch;
 import io.floe.api.share.ShareSession;
+import io.floe.model.batch.BatchBuilder;
+import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordHeader;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.share.RecordState;
 import io.floe.model.share.ShareStatus;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.header.Header;
@@ -68,7 +72,7 @@ final class DeadLettersTest {
       node.log.create(
           "dlq.t", 1, Map.of(QueueNode.DEAD_LETTER_ENABLE, "true", "max.message.bytes", "700"));
       node.records.fillOne("a", "small", List.of(new RecordHeader("trace", UTF_8.encode("7"))));
-      node.records.fillOne("b", "x".repeat(600), List.of());
+      node.records.fillOne("b", "x".repeat(700), List.of());
       node.records.fillOne("c", "y".repeat(200), List.of());
       node.records.fillOne("d", "failing", List.of());
       ShareSession worker = rejectAll(node, 3);
@@ -88,6 +92,102 @@ final class DeadLettersTest {
                   + " message:Offset delivery count exceeded the threshold.");
       assertThat(node.log.openSlices()).isZero();
     }
+  }
+
+  @Test
+  void aCompactedTopicTakesEveryLetterAndKeepsIt() {
+    try (QueueNode node = new QueueNode("", TOPIC, "dlq.t", COPY, "true")) {
+      createTopic(node, "cleanup.policy", "compact", "max.message.bytes", "700");
+      node.records.fillOne("a", "x".repeat(700), List.of());
+      node.records.fillOne(null, "keyless", List.of());
+      node.records.fillOne("c", null, List.of());
+      node.records.fillOne("d", "small", List.of());
+      rejectAll(node, 4);
+      awaitFinished(node, 4);
+
+      assertThat(letters(node, "dlq.t"))
+          .map(letter -> letter.replaceAll(" topic:.*client\\.", ""))
+          .containsExactly("g/t/0/0=", "g/t/0/1=keyless", "c= tombstone:true", "d=small");
+    }
+  }
+
+  /// The value is larger than a batch of copies, and fills its batch to the byte.
+  @ParameterizedTest
+  @CsvSource({
+    "NONE, producer",
+    "NONE, uncompressed",
+    "ZSTD, producer",
+    "ZSTD, zstd",
+    "GZIP, gzip",
+    "LZ4, lz4",
+    "SNAPPY, producer"
+  })
+  void aRecordThatFitsItsTopicFitsOneWithTheSameSettings(Compression codec, String type) {
+    try (QueueNode node = new QueueNode("", TOPIC, "dlq.t", COPY, "true")) {
+      String value = "line,".repeat(250_000);
+      ByteBuffer batch =
+          new BatchBuilder(codec, 0).append(1, UTF_8.encode("k"), UTF_8.encode(value)).build();
+      createTopic(
+          node,
+          "compression.type",
+          type,
+          "max.message.bytes",
+          String.valueOf(batch.remaining()),
+          "max.decompressed.message.bytes",
+          String.valueOf(value.length() + 16));
+      node.records.load(batch);
+      node.records.fillOne("next", "small", List.of());
+      ShareSession worker = node.open("a");
+      for (int offset = 0; offset < 2; offset++) {
+        assertThat(node.acquire(worker, 1)).hasSize(1);
+      }
+      node.acknowledge(worker, 0, 1, REJECT);
+      awaitFinished(node, 2);
+
+      assertThat(letters(node, "dlq.t"))
+          .map(letter -> letter.indexOf(' '))
+          .containsExactly(("k=" + value).length(), "next=small".length());
+    }
+  }
+
+  @Test
+  void aLetterStaysWithinTheLimitWhileOlderNodesMayLeadItsTopic() {
+    try (QueueNode node = new QueueNode(FeatureLevel.MIRRORS, "", TOPIC, "dlq.t", COPY, "true")) {
+      createTopic(node, "max.message.bytes", "700");
+      node.records.fillOne("a", "x".repeat(600), List.of());
+      rejectAll(node, 1);
+      awaitFinished(node, 1);
+
+      assertThat(letters(node, "dlq.t")).singleElement().asString().startsWith("null=null");
+    }
+  }
+
+  @Test
+  void aRecordThatCannotBeReadHoldsUpOnlyItsOwnLetter() {
+    try (QueueNode node = new QueueNode("", TOPIC, "dlq.t", COPY, "true")) {
+      createTopic(node);
+      node.records.fill(3, 1);
+      ShareSession worker = node.open("a");
+      assertThat(node.acquire(worker, 3)).containsExactly("0-2x1");
+      node.records.flipBitAt(1);
+      node.acknowledge(worker, 0, 2, REJECT);
+      soon().until(() -> node.status().records().archiving() == 1);
+      assertThat(node.log.memory("dlq.t", 0).values()).containsExactly("0", "2");
+      assertThat(node.status().problem()).startsWith("the record at offset 1 cannot be copied");
+
+      node.records.flipBitAt(1);
+      awaitFinished(node, 3);
+      assertThat(node.log.memory("dlq.t", 0).values()).containsExactly("0", "2", "1");
+      assertThat(node.status().problem()).isNull();
+    }
+  }
+
+  private static void createTopic(QueueNode node, String... configs) {
+    Map<String, String> all = new HashMap<>(ENABLED);
+    for (int i = 0; i < configs.length; i += 2) {
+      all.put(configs[i], configs[i + 1]);
+    }
+    node.log.create("dlq.t", 1, all);
   }
 
   @Test
@@ -135,7 +235,6 @@ final class DeadLettersTest {
   @CsvSource({
     "dlq.t, retention.ms, 1000, lacks errors.deadletterqueue.group.enable=true",
     "dlq.t, floe.durability, written, could lose a dead letter",
-    "dlq.t, cleanup.policy, compact, did not confirm the append",
     "other, retention.ms, 2000, does not start with 'dlq.'"
   })
   void anUnfitTopicGetsNothingUntilTheGroupGivesUpDeadLetters(

@@ -11,6 +11,7 @@ import io.floe.api.share.ShareFetch;
 import io.floe.api.share.ShareSession;
 import io.floe.gateway.GatewayFixture;
 import io.floe.gateway.GatewayLog;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.share.Acknowledgement;
 import io.floe.testsupport.log.MemoryPartition;
@@ -31,7 +32,7 @@ import org.awaitility.core.ConditionFactory;
 final class QueueNode implements AutoCloseable {
   static final String DEAD_LETTER_ENABLE = "errors.deadletterqueue.group.enable";
 
-  final GatewayLog log = new GatewayLog();
+  final GatewayLog log;
   final MemoryPartition records;
   final ConsumerGroups groups;
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -41,6 +42,11 @@ final class QueueNode implements AutoCloseable {
   /// @param settings below `floe.groups`
   /// @param configs names and values of the group's configs
   QueueNode(String settings, String... configs) {
+    this(FeatureLevel.HIGHEST, settings, configs);
+  }
+
+  QueueNode(FeatureLevel level, String settings, String... configs) {
+    log = new GatewayLog(level);
     log.register(GatewayLog.NODE, "localhost", 9092);
     log.create("t", 1);
     records = log.memory("t", 0);
@@ -101,7 +107,15 @@ final class QueueNode implements AutoCloseable {
     return ShareFetch.start(
         session,
         new ShareFetch.Request(
-            List.of(records.id()), recordsMax, false, 1 << 20, waitMillis, false),
+            List.of(records.id()), recordsMax, false, 1, 1 << 20, waitMillis, false),
+        timer);
+  }
+
+  ShareFetch startWithMinimum(ShareSession session, int bytesMin, long waitMillis) {
+    return ShareFetch.start(
+        session,
+        new ShareFetch.Request(
+            List.of(records.id()), 500, false, bytesMin, 1 << 20, waitMillis, true),
         timer);
   }
 

@@ -94,6 +94,48 @@ final class SharePartitionsTest {
   }
 
   @Test
+  void aFirstFetchIsFilledAcrossBatchesOfAnySizeAndSegments() {
+    try (QueueNode node = new QueueNode("")) {
+      node.records.batchesPerSegment = 2;
+      for (int bytes : new int[] {5, 3_000, 5, 90_000, 5}) {
+        node.records.fillOne("k", "x".repeat(bytes), List.of());
+      }
+
+      assertThat(node.acquire(node.open("a"), 500)).containsExactly("0-4x1");
+    }
+  }
+
+  @Test
+  void aFetchWaitsForItsMinimumOfBytesOrItsTime() {
+    try (QueueNode node = new QueueNode("")) {
+      node.records.fill(1, 1);
+      ShareSession worker = node.open("a");
+      ShareFetch waiting = node.startWithMinimum(worker, 1_000, 60_000);
+      soon().ignoreExceptions().until(() -> node.status().records().available() == 1);
+      node.records.fillOne("k", "x".repeat(1_000), List.of());
+      assertThat(node.ranges(waiting)).containsExactly("0-1x1");
+
+      node.records.fill(1, 1);
+      soon()
+          .until(
+              () -> node.ranges(node.startWithMinimum(worker, 1_000, 50)),
+              List.of("2-2x1")::equals);
+    }
+  }
+
+  @Test
+  void aPartitionWhoseStateCannotBeLoadedIsNotShownAsIdle() {
+    try (QueueNode node = new QueueNode("")) {
+      node.states().depose();
+      node.start(node.open("a"), 1, 30_000);
+
+      soon().ignoreExceptions().until(() -> node.status().problem() != null);
+      assertThat(node.status().problem()).startsWith("the group's state is unavailable");
+      assertThat(node.status().isLoaded()).isFalse();
+    }
+  }
+
+  @Test
   void aLeaderThatIsNotConfirmedDeliversNothing() {
     try (QueueNode node = new QueueNode("")) {
       node.records.fill(1, 1);

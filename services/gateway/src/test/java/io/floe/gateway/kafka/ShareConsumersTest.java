@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.floe.api.admin.TopicChange;
+import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.gateway.GatewayFixture;
 import java.io.IOException;
 import java.time.Duration;
@@ -210,5 +212,60 @@ final class ShareConsumersTest {
           .isInstanceOf(InvalidRequestException.class)
           .hasMessageContaining("set floe.durability=synced");
     }
+  }
+
+  @Test
+  void aWorkerGetsTheRecordsOnBothSidesOfAGapAndTheLagCountsOnlyThem() throws Exception {
+    long jump = 1L << 40;
+    node.log.create("restored", 1);
+    node.log.memory("restored", 0).fill(1, 1);
+    node.log.leaveGap("restored", 0, jump);
+    node.log.memory("restored", 0).fill(2, 2);
+    admin.alterShareGroupOffsets("gap", Map.of(new TopicPartition("restored", 0), 0L)).all().get();
+    try (var consumer = consumer("gap", "restored")) {
+      List<ConsumerRecord<String, String>> records = take(consumer);
+      assertThat(records).extracting(ConsumerRecord::offset).containsExactly(0L, jump, jump + 1);
+      consumer.acknowledge(records.get(0), AcknowledgeType.RELEASE);
+      consumer.acknowledge(records.get(1), AcknowledgeType.ACCEPT);
+      assertThat(consumer.commitSync().values()).containsExactly(Optional.empty());
+
+      assertThat(position("gap", "restored").lag()).contains(2L);
+    }
+  }
+
+  @Test
+  void aWorkerOutlastsATimeInWhichItsTopicCannotBeAQueue() throws Exception {
+    node.log.create("changed", 1);
+    node.log.memory("changed", 0).fill(1, 1);
+    configure("patient", Map.of("share.auto.offset.reset", "earliest"));
+    try (var consumer = consumer("patient", "changed")) {
+      consumer.acknowledge(take(consumer).getFirst());
+      consumer.commitSync();
+
+      setDurability("changed", "written");
+      await()
+          .pollInSameThread()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () -> {
+                assertThat(consumer.poll(Duration.ofMillis(50))).isEmpty();
+                return !node.log.findings().collect().isEmpty();
+              });
+      assertThat(consumer.poll(Duration.ofMillis(200))).isEmpty();
+
+      setDurability("changed", "synced");
+      node.log.memory("changed", 0).fill(1, 1);
+      assertThat(take(consumer)).extracting(ConsumerRecord::offset).containsExactly(1L);
+    }
+  }
+
+  /// Without the admin API's check, as a node of an earlier release would.
+  private static void setDurability(String topic, String value) {
+    node.log.require(
+        new MetadataCommand.AlterTopicConfigs(
+            node.log.topic(topic).id(),
+            TopicChange.ANY_VERSION,
+            List.of(new MetadataCommand.ConfigChange("floe.durability", value)),
+            null));
   }
 }

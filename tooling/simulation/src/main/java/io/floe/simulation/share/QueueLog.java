@@ -1,13 +1,17 @@
 package io.floe.simulation.share;
 
+import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordCursor;
+import io.floe.model.metadata.ForcedGap;
+import io.floe.model.metadata.OffsetGaps;
 import io.floe.model.transaction.AbortedTransaction;
 import io.floe.simulation.World;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +57,7 @@ final class QueueLog {
   private final NavigableMap<Long, Long> open = new TreeMap<>();
 
   private final Map<Long, AbortedTransaction> aborts = new TreeMap<>();
+  private final List<ForcedGap> gaps = new ArrayList<>();
   private long nextProducerId;
   private long startOffset;
   private long endOffset;
@@ -146,7 +151,12 @@ final class QueueLog {
 
   void forceGap() {
     world.count(ShareCase.FORCED_GAP);
+    gaps.add(new ForcedGap(new SegmentId(1), endOffset, endOffset + FORCED_GAP, ""));
     endOffset += FORCED_GAP;
+  }
+
+  OffsetGaps gaps() {
+    return new OffsetGaps(gaps);
   }
 
   /// The offset of a retained record, or the end offset.

@@ -20,7 +20,9 @@ public enum ShareBug {
   KEYS_NOT_REREAD,
   FINISHED_BEFORE_DEAD_LETTER,
   STALE_STATE_AFTER_RESET,
-  RELOADS_WHOLE_BATCH;
+  RELOADS_WHOLE_BATCH,
+  RETURN_USES_DELIVERY,
+  NO_ISOLATION;
 
   ShareRules rules() {
     ShareBug bug = this;
@@ -45,6 +47,16 @@ public enum ShareBug {
         return bug == STALE_TIMER_AFTER_RENEWAL
             ? deadlineMillis
             : super.renewedDeadline(deadlineMillis, nowMillis, lockMillis);
+      }
+
+      @Override
+      protected boolean isIsolated(boolean isLastDelivery, boolean isSuspect) {
+        return bug != NO_ISOLATION && super.isIsolated(isLastDelivery, isSuspect);
+      }
+
+      @Override
+      protected boolean countsReturn() {
+        return bug == RETURN_USES_DELIVERY;
       }
 
       @Override

@@ -173,6 +173,8 @@ final class ShareChecks {
       histories.get(stateEpoch).accepted.add(offset);
     } else if (type == Acknowledgement.Type.REJECT) {
       histories.get(stateEpoch).rejected.add(offset);
+    } else if (type == Acknowledgement.Type.RETURN) {
+      histories.get(stateEpoch).deliveries.merge(offset, -1, Integer::sum);
     }
   }
 

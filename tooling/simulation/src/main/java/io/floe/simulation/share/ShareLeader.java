@@ -121,6 +121,10 @@ final class ShareLeader {
             policy,
             cluster.bug().rules(),
             (outcome, _) -> world.count(ShareCase.valueOf(outcome.name())));
+    // The feature level rises during the run.
+    if (epoch > 2) {
+      core.liftSpanLimit();
+    }
     loaded =
         new Loaded(
             core,
@@ -228,7 +232,7 @@ final class ShareLeader {
     if (isLeader()) {
       knownEndOffset = log.readableEnd();
     }
-    core.logStartsAt(log.startOffset());
+    core.logStartsAt(log.startOffset(), log.gaps());
     if (!core.hasRoom()) {
       world.count(ShareCase.WINDOW_FULL);
     }
@@ -298,10 +302,11 @@ final class ShareLeader {
     long nowMillis = network.nowMillis();
     List<AcquiredRange> ranges = state.core().settle(delivery, maySend, nowMillis);
     List<Long> offsets = new ArrayList<>();
+    boolean isAlone = ranges.size() == 1 && ranges.getFirst().recordCount() == 1;
     for (AcquiredRange range : ranges) {
       world.tell(() -> "leader " + epoch + " sends " + range + " to " + fetch.member());
       for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
-        state.locks().delivered(fetch.member(), offset, range.deliveryCount(), nowMillis);
+        state.locks().delivered(fetch.member(), offset, range.deliveryCount(), isAlone, nowMillis);
         offsets.add(offset);
       }
     }

@@ -114,7 +114,7 @@ public final class ShareSimulation {
 
   private long lag() {
     ShareState state = checks.committed().state();
-    return log.endOffset() - state.startOffset() - state.finishedCount();
+    return log.gaps().count(state.startOffset(), log.endOffset()) - state.finishedCount(log.gaps());
   }
 
   /// Repeats an event until the calm, on average once in so many milliseconds.

@@ -11,8 +11,9 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A member of the group. It accepts, releases, rejects and renews, sends wrong acknowledgements
-/// now and then, and crashes and stalls. It keeps working on its records when it loses a session.
+/// A member of the group. It accepts, releases, rejects, returns and renews, sends wrong
+/// acknowledgements now and then, and crashes and stalls. It keeps working on its records when it
+/// loses a session.
 final class Worker {
   private static final int HELD_MAX = 8;
   private static final int POLL_MILLIS = 40;
@@ -190,6 +191,10 @@ final class Worker {
     int draw = world.below(20);
     if (offset % POISON == 0 || draw < 3) {
       return Acknowledgement.Type.RELEASE;
+    }
+    if (draw == 4) {
+      world.count(ShareCase.RETURN);
+      return Acknowledgement.Type.RETURN;
     }
     return draw == 3 ? Acknowledgement.Type.REJECT : Acknowledgement.Type.ACCEPT;
   }

@@ -55,12 +55,11 @@ final class ShareSimulationTest {
   void catchesAPlantedBug(ShareBug bug) {
     Catch expected =
         switch (bug) {
-          case CONFIRMS_BEFORE_COMMIT,
-              LOADS_WITHOUT_FENCING,
-              NO_LEADERSHIP_CHECK,
-              RELOADS_WHOLE_BATCH ->
+          case CONFIRMS_BEFORE_COMMIT, RELOADS_WHOLE_BATCH ->
               new Catch(1, ShareChecks.ACCEPT_IS_FINAL);
-          case DELTAS_UNDER_CHECKPOINTS -> new Catch(5, ShareChecks.STATE_SURVIVES);
+          case LOADS_WITHOUT_FENCING, NO_LEADERSHIP_CHECK ->
+              new Catch(6, ShareChecks.ACCEPT_IS_FINAL);
+          case DELTAS_UNDER_CHECKPOINTS -> new Catch(16, ShareChecks.STATE_SURVIVES);
           case START_PASSES_UNFINISHED -> new Catch(1, ShareChecks.NOTHING_LOST);
           case STALE_TIMER_AFTER_RENEWAL -> new Catch(1, LockChecks.LOCK_LASTS);
           case ANOTHER_MEMBER_ACKNOWLEDGES -> new Catch(1, LockChecks.HOLDER_ONLY);
@@ -68,7 +67,9 @@ final class ShareSimulationTest {
           case KEY_FREED_BY_UNCOMMITTED_ACCEPT, KEYS_NOT_REREAD ->
               new Catch(2, ShareChecks.KEY_ORDER);
           case FINISHED_BEFORE_DEAD_LETTER -> new Catch(1, ShareChecks.DEAD_LETTERS);
-          case STALE_STATE_AFTER_RESET -> new Catch(11, ShareChecks.RESET_APPLIES);
+          case STALE_STATE_AFTER_RESET -> new Catch(2, ShareChecks.RESET_APPLIES);
+          case RETURN_USES_DELIVERY -> new Catch(1, LockChecks.RETURN_IS_FREE);
+          case NO_ISOLATION -> new Catch(1, LockChecks.ISOLATION);
           case NONE -> throw new IllegalArgumentException("not a bug");
         };
 

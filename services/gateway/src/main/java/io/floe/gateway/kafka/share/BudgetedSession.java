@@ -2,6 +2,7 @@ package io.floe.gateway.kafka.share;
 
 import io.floe.api.log.PartitionLog;
 import io.floe.api.share.AcquiredRecords;
+import io.floe.api.share.Backlog;
 import io.floe.api.share.ShareSession;
 import io.floe.gateway.network.ResponseMemory;
 import io.floe.model.PartitionId;
@@ -39,6 +40,11 @@ final class BudgetedSession implements ShareSession {
               heldBytes.addAndGet(keptBytes);
               memory.release((long) bytesMax - keptBytes);
             });
+  }
+
+  @Override
+  public CompletionStage<Backlog> backlog(PartitionId partition, int recordsMax, int bytesMax) {
+    return session.backlog(partition, recordsMax, bytesMax);
   }
 
   void release() {

@@ -184,6 +184,7 @@ public final class ShareFetchRequests {
                 permitted,
                 isThrottled || permitted.isEmpty() ? 0 : request.maxRecords(),
                 request.shareAcquireMode() == BATCH_OPTIMIZED,
+                request.minBytes(),
                 Math.min(request.maxBytes(), limit),
                 failures.isEmpty() ? waitMillis(call) : 0,
                 true),

@@ -6,6 +6,8 @@ import io.floe.gateway.group.ConsumerGroups;
 import io.floe.gateway.group.ShareGroupRules;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Topology;
+import io.floe.model.PartitionId;
+import io.floe.model.metadata.OffsetGaps;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.security.Resource;
 import java.util.ArrayList;
@@ -73,7 +75,25 @@ public final class ShareOffsetRequests {
       return CompletableFuture.completedFuture(failed(group, refusal));
     }
     return (group.topics() == null ? describeAll(call, group) : describeNamed(call, group))
+        .thenApply(this::withoutGaps)
         .exceptionally(failure -> failed(group, ApiError.fromThrowable(failure)));
+  }
+
+  /// Kafka's coordinator takes every offset that is not finished for a record.
+  private DescribeShareGroupOffsetsResponseGroup withoutGaps(
+      DescribeShareGroupOffsetsResponseGroup group) {
+    for (var topic : group.topics()) {
+      for (var partition : topic.partitions()) {
+        if (partition.lag() > 0) {
+          var id = new PartitionId(Topology.topicId(topic.topicId()), partition.partitionIndex());
+          long start = partition.startOffset();
+          long outside = OffsetGaps.of(log.metadata().partition(id)).count(start, Long.MAX_VALUE);
+          // Unknown if it is negative: release 0.3.0 counted part of a gap as finished.
+          partition.setLag(Math.max(-1, partition.lag() - (Long.MAX_VALUE - start - outside)));
+        }
+      }
+    }
+    return group;
   }
 
   private static DescribeShareGroupOffsetsResponseGroup failed(

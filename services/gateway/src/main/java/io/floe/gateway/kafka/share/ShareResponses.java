@@ -113,6 +113,11 @@ final class ShareResponses {
         new LinkedHashMap<>();
     for (PartitionId id : listed) {
       ApiError error = errorOf(id, fetched.failures().get(id));
+      if (error.is(Errors.INVALID_REQUEST)) {
+        // The topic cannot be a queue now. Clients do not expect that code for a partition; after
+        // this one they log a warning, keep reading the others and try again.
+        error = new ApiError(Errors.UNKNOWN_SERVER_ERROR, error.message());
+      }
       ApiError ofAcknowledgement =
           errorOf(id, acknowledged.getOrDefault(id, Optional.empty()).orElse(null));
       var data =

@@ -131,13 +131,14 @@ public final class GroupRoutes {
           if (!group.summary().isShareGroup()) {
             return page.map(row -> GroupJson.Offset.of(row, null));
           }
-          if (group.members().isEmpty()) {
-            // Until a member fetches, a leader may still hold the records from before a reset.
-            return page.map(row -> GroupJson.Offset.of(row, QueueJson.IDLE));
-          }
           List<GroupPartition> shown = page.items().stream().map(PartitionLag::partition).toList();
           var queues = Await.read(withProblems(admin.queues(call.caller(), id, shown)));
-          return page.map(row -> GroupJson.Offset.of(row, QueueJson.of(queues, row.partition())));
+          return page.map(
+              row -> {
+                QueueJson queue = QueueJson.of(queues, row.partition());
+                return GroupJson.Offset.of(
+                    row, group.members().isEmpty() ? queue.withoutMembers() : queue);
+              });
         });
   }
 

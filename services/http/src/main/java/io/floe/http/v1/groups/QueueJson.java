@@ -28,8 +28,8 @@ public record QueueJson(
     @Nullable String problem,
     List<Blocker> blockers) {
 
-  static final QueueJson IDLE = withoutRecords("idle");
-  private static final QueueJson UNKNOWN = withoutRecords("unknown");
+  static final QueueJson IDLE = withoutRecords("idle", null);
+  private static final QueueJson UNKNOWN = withoutRecords("unknown", null);
 
   public record Blocker(
       long offset,
@@ -82,11 +82,20 @@ public record QueueJson(
         .orElse(queues.containsKey(partition) ? IDLE : UNKNOWN);
   }
 
-  private static QueueJson withoutRecords(String state) {
-    return new QueueJson(state, null, null, null, null, null, false, null, List.of());
+  /// The status of a partition whose group has no members. Its leader may still hold the records
+  /// from before a reset, so only a problem is shown, such as dead letters that cannot be written.
+  QueueJson withoutMembers() {
+    return withoutRecords("idle", problem);
+  }
+
+  private static QueueJson withoutRecords(String state, @Nullable String problem) {
+    return new QueueJson(state, null, null, null, null, null, false, problem, List.of());
   }
 
   private static QueueJson of(QueueStatus queue) {
+    if (!queue.isLoaded()) {
+      return withoutRecords("unknown", queue.problem());
+    }
     ShareStatus records = queue.records();
     return new QueueJson(
         "active",

@@ -39,4 +39,16 @@ class QueueJsonTest {
         .isEqualTo("idle");
     assertThat(QueueJson.of(Map.of(), partition).state()).isEqualTo("unknown");
   }
+
+  @Test
+  void showsAProblemAlsoWithoutRecordsOrMembers() {
+    GroupPartition partition = new GroupPartition("jobs", 0);
+    QueueJson queue =
+        QueueJson.of(Map.of(partition, Optional.of(QueueStatus.notLoaded("why"))), partition);
+
+    assertThat(queue.state()).isEqualTo("unknown");
+    assertThat(queue.available()).isNull();
+    assertThat(queue.problem()).isEqualTo("why");
+    assertThat(queue.withoutMembers().problem()).isEqualTo("why");
+  }
 }
