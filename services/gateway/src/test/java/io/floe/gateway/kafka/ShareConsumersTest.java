@@ -233,6 +233,17 @@ final class ShareConsumersTest {
     }
   }
 
+  /// The lag of such a partition relies on this behaviour of Kafka's coordinator.
+  @Test
+  void aPartitionThatAKnownTopicLackedStartsAtItsFirstRecord() throws Exception {
+    node.log.create("partly", 2);
+    node.log.memory("partly", 1).fill(2, 2);
+    admin.alterShareGroupOffsets("late", Map.of(new TopicPartition("partly", 0), 0L)).all().get();
+    try (var consumer = consumer("late", "partly")) {
+      assertThat(take(consumer)).extracting(ConsumerRecord::offset).containsExactly(0L, 1L);
+    }
+  }
+
   @Test
   void aWorkerOutlastsATimeInWhichItsTopicCannotBeAQueue() throws Exception {
     node.log.create("changed", 1);

@@ -167,20 +167,21 @@ class ShareGroupRoutesTest {
     assertProblem(client.get("/v1/groups/plain"), 404, "unknown-group");
 
     send(client, "POST", "plain/offsets/reset", create).json(200);
-    assertThat(positions("plain")).containsExactly("0 null 0", "1 10 0", "2 null 0");
+    // The other partitions of a topic that the group knows start at offset 0.
+    assertThat(positions("plain")).containsExactly("0 null 10", "1 10 0", "2 null 10");
     JsonNode shifted =
         send(client, "POST", "plain/offsets/reset", "{'to': 'shift', 'shift': -4}").json(200);
     assertThat(rows(shifted.get("offsets"), "partition", "before", "after", "lagRecordsAfter"))
         .containsExactly("1 10 6 4");
-    assertThat(positions("plain")).containsExactly("0 null 0", "1 6 4", "2 null 0");
+    assertThat(positions("plain")).containsExactly("0 null 10", "1 6 4", "2 null 10");
     assertThat(offsets(client, "plain").at("/1/queue/state").asText()).isEqualTo("idle");
     eventually(
         () -> {
           JsonNode listed = client.get("/v1/groups?topic=share-plain").json(200).get("items");
           assertThat(rows(listed, "id", "type", "state", "lagRecords"))
-              .containsExactly("plain share Empty 4");
+              .containsExactly("plain share Empty 24");
           assertThat(Scrape.of(fixture.cluster).sum(Metric.GROUP_LAG_RECORDS, "group", "plain"))
-              .isEqualTo(4);
+              .isEqualTo(24);
         });
 
     String topic = "/v1/groups/plain/offsets?topic=share-plain";
