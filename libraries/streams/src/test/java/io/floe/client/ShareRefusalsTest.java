@@ -130,7 +130,7 @@ final class ShareRefusalsTest {
   void releasesWhatANodeOfVersion6CannotTakeBack() throws Exception {
     try (ServerSocketChannel listener = ServerSocketChannel.open();
         Connections connections = new Connections(RemoteSettings.defaults("test"), null)) {
-      listener.bind(new InetSocketAddress("127.0.0.1", 0));
+      listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       var _ =
           connections.ask(
               new HostPort("127.0.0.1", listener.socket().getLocalPort()),
