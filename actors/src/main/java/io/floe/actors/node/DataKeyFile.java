@@ -5,6 +5,7 @@ import io.floe.security.tls.Reloader;
 import io.floe.transport.Authentication;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -13,6 +14,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The file `floe.replication.key-file`. It is either a key list, or else all its bytes are one
 /// key. A key list is:
@@ -30,6 +33,10 @@ import java.util.function.Function;
 final class DataKeyFile implements AutoCloseable {
   private static final String HEADER = "floe-keys";
 
+  private static final String MARKED =
+      "is a key list with a byte order mark or in UTF-16, so the whole file counts as one key: save it as ASCII on all nodes at once";
+  private static final Logger LOG = LoggerFactory.getLogger(DataKeyFile.class);
+
   private final Path file;
   private final Function<ByteBuffer, Authentication> mode;
   private final Reloader reloader;
@@ -42,6 +49,9 @@ final class DataKeyFile implements AutoCloseable {
     this.reloader = new Reloader("floe.replication.key-file", List.of(file));
     byte[] bytes = read();
     List<String> lines = lines(bytes);
+    if (isMarkedList(bytes)) {
+      LOG.warn("floe.replication.key-file {} {}", file, MARKED);
+    }
     this.atStart = isList(lines) ? parse(lines) : mode.apply(ByteBuffer.wrap(bytes));
   }
 
@@ -55,7 +65,11 @@ final class DataKeyFile implements AutoCloseable {
   }
 
   Authentication reload() {
-    List<String> lines = lines(read());
+    byte[] bytes = read();
+    if (isMarkedList(bytes)) {
+      throw invalid(MARKED);
+    }
+    List<String> lines = lines(bytes);
     if (!isList(lines)) {
       throw invalid("does not begin with the line " + HEADER + ", so only a restart loads it");
     }
@@ -72,10 +86,8 @@ final class DataKeyFile implements AutoCloseable {
     }
   }
 
-  /// Malformed text is no error here: it is a single key.
   private static List<String> lines(byte[] bytes) {
-    return new String(bytes, TextEncoding.detect(bytes).charset())
-        .replace("\ufeff", "")
+    return new String(bytes, StandardCharsets.ISO_8859_1)
         .lines()
         .map(String::strip)
         .filter(line -> !line.isEmpty())
@@ -84,6 +96,13 @@ final class DataKeyFile implements AutoCloseable {
 
   private static boolean isList(List<String> lines) {
     return !lines.isEmpty() && lines.getFirst().equals(HEADER);
+  }
+
+  /// Earlier releases take such a file for a single key, and must be able to replicate with this
+  /// one.
+  private static boolean isMarkedList(byte[] bytes) {
+    String text = new String(bytes, TextEncoding.detect(bytes).charset()).replace("\ufeff", "");
+    return !isList(lines(bytes)) && isList(lines(text.getBytes(StandardCharsets.ISO_8859_1)));
   }
 
   private Authentication parse(List<String> lines) {

@@ -75,12 +75,14 @@ final class DataKeyFileTest {
   }
 
   @Test
-  void readsAKeyListWithAByteOrderMark() throws IOException {
+  void namesTheByteOrderMarkOfAKeyListAndKeepsItASingleKey() throws IOException {
     for (String charset : List.of("UTF-8", "UTF-16LE")) {
       byte[] saved = ("\ufefffloe-keys\r\n" + line(TWO)).getBytes(Charset.forName(charset));
-      open(new String(saved, StandardCharsets.ISO_8859_1)).close();
+      String whole = new String(saved, StandardCharsets.ISO_8859_1);
+      try (DataKeyFile keys = open(whole)) {
+        assertThat(signingKeys).last().isEqualTo(whole);
+        assertThatThrownBy(keys::reload).hasMessageContaining("byte order mark");
+      }
     }
-
-    assertThat(signingKeys).containsExactly(TWO, TWO);
   }
 }
