@@ -43,6 +43,7 @@ final class RouteTunnelTest {
 
   private final List<String> calls = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Void> release = new CompletableFuture<>();
+  private final CompletableFuture<RouteService.Response> endless = new CompletableFuture<>();
   private GatewayFixture node;
 
   @BeforeEach
@@ -73,6 +74,7 @@ final class RouteTunnelTest {
     RouteService.Response response = new RouteService.Response(UTF_8.encode(text), "none");
     return switch (text) {
       case "slow" -> release.thenApply(_ -> response);
+      case "endless" -> endless;
       case "lost" -> CompletableFuture.failedStage(new IllegalStateException("planted"));
       default -> CompletableFuture.completedStage(response);
     };
@@ -142,6 +144,15 @@ final class RouteTunnelTest {
 
   private boolean isHeld(String payload) {
     return node.gateway.requestMemoryUsed() >= request(payload).length;
+  }
+
+  @Test
+  void cancelsARunningRequestWithItsConnection() throws IOException {
+    try (RawClient client = new RawClient(node.port())) {
+      client.sendFrame(request("endless"));
+      await().atMost(TIMEOUT).until(() -> !calls.isEmpty());
+    }
+    await().atMost(TIMEOUT).until(endless::isCancelled);
   }
 
   @Test

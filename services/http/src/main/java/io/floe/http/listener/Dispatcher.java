@@ -184,9 +184,9 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
             && request.getMethod().equals("POST")
             && path.equals(Route.SESSION_PATH)) {
           exchange.awaitLogin();
-          startThread(() -> run(exchange, () -> api(request, login, true)));
+          startThread(() -> run(exchange, () -> api(request, exchange, login, true)));
         } else {
-          admitAfter(login, exchange, requests, () -> api(request, login, false));
+          admitAfter(login, exchange, requests, () -> api(request, exchange, login, false));
         }
       }
       case CONSOLE -> {
@@ -248,7 +248,7 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
         });
   }
 
-  private ApiResponse api(Request request, RequestLogin login, boolean isLogin) {
+  private ApiResponse api(Request request, Exchange exchange, RequestLogin login, boolean isLogin) {
     String method = Exchange.method(request);
     String sent = request.getHttpURI().getPathQuery();
     String target = RegistryApi.contains(sent) ? RegistryApi.normalized(sent) : sent;
@@ -258,7 +258,15 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
         request,
         isLogin,
         body ->
-            endpoints.api(new ApiRequest(login.caller(), method, target, mediaType, body, login)));
+            endpoints.api(
+                new ApiRequest(
+                    login.caller(),
+                    method,
+                    target,
+                    mediaType,
+                    body,
+                    login,
+                    exchange::isAbandoned)));
   }
 
   /// The permit is held until the response is written, which bounds the memory of responses.

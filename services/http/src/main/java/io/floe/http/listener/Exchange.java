@@ -35,6 +35,7 @@ final class Exchange {
   private final String method;
   private final String route;
   private final Connection connection;
+  private final Departure departure;
   private final Connections connections;
   private final RequestMetrics counts;
   private final long startNanos = System.nanoTime();
@@ -55,6 +56,7 @@ final class Exchange {
     this.method = method(request);
     this.route = route;
     this.connection = request.getConnectionMetaData().getConnection();
+    this.departure = new Departure(connection.getEndPoint());
     this.connections = connections;
     this.counts = counts;
     connections.handling(connection);
@@ -89,6 +91,11 @@ final class Exchange {
     return isAnswered.get();
   }
 
+  /// Whether nobody waits for the handler any more. Only for its thread, once it has the body.
+  boolean isAbandoned() {
+    return isAnswered() || departure.hasLeft();
+  }
+
   /// Completes when the response is written, or the client is gone.
   CompletableFuture<?> ended() {
     return ended;
@@ -106,7 +113,7 @@ final class Exchange {
       ByteBuffer body =
           ByteBuffer.wrap(prepare(isForRegistry() ? RegistryApi.converted(answer) : answer));
       boolean hasUnreadBody = hasUnreadBody();
-      if (hasUnreadBody) {
+      if (hasUnreadBody || departure.hasTakenInput()) {
         response.getHeaders().put(HttpHeader.CONNECTION, "close");
       }
       connections.sending(connection);

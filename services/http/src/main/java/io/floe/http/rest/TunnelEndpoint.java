@@ -49,8 +49,18 @@ public final class TunnelEndpoint implements RouteService {
     } catch (Problem problem) {
       return CompletableFuture.completedStage(encode(api.refuse(problem, caller)));
     }
-    return CompletableFuture.supplyAsync(
-        () -> run(request), task -> Thread.ofVirtual().name("floe-route-request").start(task));
+    // Cancelling the result must not cancel the task, which returns the permits.
+    CompletableFuture<Response> result = new CompletableFuture<>();
+    var _ =
+        CompletableFuture.supplyAsync(
+                () -> run(request.abandonedIf(result::isCancelled)),
+                task -> Thread.ofVirtual().name("floe-route-request").start(task))
+            .handle(
+                (response, failure) ->
+                    failure == null
+                        ? result.complete(response)
+                        : result.completeExceptionally(failure));
+    return result;
   }
 
   private static ApiRequest decode(Caller caller, ByteBuffer payload) {

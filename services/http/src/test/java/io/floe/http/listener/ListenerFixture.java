@@ -13,6 +13,7 @@ import io.floe.http.rest.ApiRequest;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Problem;
 import io.floe.model.metrics.DurationHistogram;
+import io.floe.testsupport.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,6 +34,9 @@ final class ListenerFixture implements Endpoints, AutoCloseable {
 
   /// Lets the requests to `/v1/wait` return.
   final CompletableFuture<Boolean> release = new CompletableFuture<>();
+
+  /// Whether a request to `/v1/compute` has ended because its client left, and not by [#release].
+  final CompletableFuture<Boolean> wasAbandoned = new CompletableFuture<>();
 
   final Listener listener;
   private final LimitRefusals refusals = new LimitRefusals();
@@ -124,6 +128,13 @@ final class ListenerFixture implements Endpoints, AutoCloseable {
       case "/v1/wait" -> {
         waiting.release();
         release.join();
+      }
+      case "/v1/compute" -> {
+        waiting.release();
+        Waits.await()
+            .pollInSameThread()
+            .until(() -> request.isAbandoned().getAsBoolean() || release.isDone());
+        wasAbandoned.complete(!release.isDone());
       }
       case "/v1/large" -> {
         return ApiResponse.of(200, "text/plain", new byte[16 << 20]);

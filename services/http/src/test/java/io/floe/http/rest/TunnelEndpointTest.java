@@ -9,11 +9,13 @@ import io.floe.http.testing.FakeDiagnostics;
 import io.floe.http.v1.DiagnosticsRoutes;
 import io.floe.http.v1.Routes;
 import io.floe.security.settings.SecuritySettings;
+import io.floe.testsupport.Waits;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 
 /// The routes as the Kafka listener reaches them.
@@ -149,5 +151,30 @@ final class TunnelEndpointTest {
     assertProblem(send("GET", "/v1/who", 0), 503, "the node is stopping");
     held.complete(ApiResponse.ok("done"));
     assertThat(inProgress.join().isSuccess()).isTrue();
+  }
+
+  @Test
+  void aCancelledCallIsAbandonedAndReturnsItsPermit() {
+    Semaphore noticed = new Semaphore(0);
+    Route.Handler computing =
+        call -> {
+          Waits.await().until(call.request().isAbandoned()::getAsBoolean);
+          noticed.release();
+          return ApiResponse.ok("");
+        };
+    TunnelEndpoint busy =
+        endpoint(
+            Route.allOnKafka(
+                List.of(
+                    Route.of("GET", "/v1/who", Rule.ANY_CALLER, TunnelEndpointTest::who),
+                    Route.of("POST", "/v1/compute", Rule.ANY_CALLER, computing))));
+    for (int i = 0; i < BOUNDS.requestsMax(); i++) {
+      byte[] request = TunnelCodec.encodeRequest("POST", "/v1/compute", "", new byte[0]);
+      busy.call(ALICE, ByteBuffer.wrap(request)).toCompletableFuture().cancel(false);
+    }
+
+    Waits.await().until(() -> noticed.availablePermits() == BOUNDS.requestsMax());
+    byte[] who = TunnelCodec.encodeRequest("GET", "/v1/who", "", new byte[0]);
+    Waits.await().until(() -> send(busy, who).join().status() == 200);
   }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 /// Thread-safety: any thread.
 public interface RouteService {
   /// Starts a request without blocking. Errors are responses; the stage fails only if the outcome
-  /// is unknown.
+  /// is unknown. Cancelling its future says that the client has gone, so that a route may stop.
   ///
   /// @param caller of the connection
   /// @param request valid until this method returns

@@ -10,6 +10,7 @@ import io.floe.gateway.network.Answer;
 import io.floe.gateway.network.Exchange;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.network.ByteBufferSend;
@@ -101,9 +102,11 @@ public final class RouteTunnel {
   }
 
   private static void call(RouteService routes, Exchange exchange, int id) {
+    CompletableFuture<RouteService.Response> running =
+        routes.call(exchange.caller(), exchange.request()).toCompletableFuture();
+    exchange.onAbandoned(() -> running.cancel(false));
     var _ =
-        routes
-            .call(exchange.caller(), exchange.request())
+        running
             .thenApply(response -> message(id, Errors.NONE, response.payload(), response.error()))
             .exceptionally(
                 failure ->
