@@ -3,6 +3,7 @@ package io.floe.actors.admin;
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.SchemaAdmin;
+import io.floe.consensus.metadata.core.CommandCodec;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.Refusal;
 import io.floe.consensus.metadata.core.SchemaCommand;
@@ -24,13 +25,20 @@ record NodeSchemaAdmin(NodeView node, MetadataQuorum quorum) implements SchemaAd
   @Override
   public CompletionStage<AdminResult> change(
       Caller caller, SchemaChange change, long checkedRevision) {
-    String tooEarly =
-        node.metadata().get().featureLevel().problem(FeatureLevel.SCHEMAS, "the schema registry");
+    SchemaCommand command = new SchemaCommand(change, checkedRevision);
+    FeatureLevel needed = CommandCodec.levelOf(command);
+    String what =
+        needed == FeatureLevel.SCHEMAS
+            ? "the schema registry"
+            : change instanceof SchemaChange.ImportGuid
+                ? "importing a GUID"
+                : "the config validateNewSchemas";
+    String tooEarly = node.metadata().get().featureLevel().problem(needed, what);
     if (tooEarly != null) {
       return CompletableFuture.completedStage(
           new AdminResult.Refused(AdminResult.Reason.INVALID_CONFIG, tooEarly));
     }
-    return quorum.submit(new SchemaCommand(change, checkedRevision)).thenCompose(this::result);
+    return quorum.submit(command).thenCompose(this::result);
   }
 
   private CompletionStage<AdminResult> result(CommandResult result) {

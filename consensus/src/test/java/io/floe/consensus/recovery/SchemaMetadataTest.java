@@ -31,6 +31,8 @@ import io.floe.model.schema.SubjectVersion;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.pcollections.PSortedMap;
@@ -106,6 +108,45 @@ final class SchemaMetadataTest {
             "0c2c0000000000000009" + "020001620000000100",
             "0c2c0000000000000009" + "0400000064",
             "0c2c0000000000000009" + "030000060202");
+  }
+
+  @Test
+  void validationSettingsAndImportedGuidsNeedLevel11AndKeepTheirBytes() {
+    String settings = "000161" + "020000" + "01";
+    String guid = "00000001" + "0000000000000005" + "0000000000000006";
+    Map<SchemaChange, String> changes =
+        Map.of(
+            new SchemaChange.Configure(
+                    "a", new RegistrySettings(CompatibilityLevel.BACKWARD, null, false, null)),
+                "05" + settings,
+            new SchemaChange.ImportGuid(1, new UUID(5, 6)), "06" + guid);
+    SchemaCommand first = new SchemaCommand(CHANGES.getFirst(), 0);
+
+    changes.forEach(
+        (change, bytes) -> {
+          SchemaCommand command = new SchemaCommand(change, 9);
+          assertThat(HexFormat.of().formatHex(CommandCodec.encode(command)))
+              .isEqualTo("0e2c0000000000000009" + bytes);
+          assertThat(CommandCodec.decode(CommandCodec.encode(command))).isEqualTo(command);
+          byte[] event = MetadataCodec.encode(new SchemaEvent(change));
+          assertThat(HexFormat.of().formatHex(event)).isEqualTo("0e29" + bytes);
+          assertThat(MetadataCodec.decode(event)).isEqualTo(new SchemaEvent(change));
+          assertThat(
+                  MetadataMachine.decide(after(cluster(FeatureLevel.MIRRORS), first), command)
+                      .toString())
+              .contains("needs feature level 11");
+
+          MetadataState state = after(after(cluster(FeatureLevel.RELEASE_0_4), first), command);
+          assertThat(HexFormat.of().formatHex(chunks(state).getFirst()))
+              .startsWith("0e")
+              .contains("13" + bytes);
+          MetadataSnapshot.Assembler assembler = new MetadataSnapshot.Assembler();
+          chunks(state).forEach(assembler::add);
+          assertThat(assembler.done().schemas())
+              .usingRecursiveComparison()
+              .withEqualsForType(Object::equals, PSortedMap.class)
+              .isEqualTo(state.schemas());
+        });
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.floe.model.schema;
 
+import java.util.UUID;
+
 /// A change of the registry.
 public sealed interface SchemaChange {
   /// [SubjectNames#GLOBAL] if the change is not about one subject.
@@ -23,6 +25,14 @@ public sealed interface SchemaChange {
 
   /// Makes new ids start at `nextId`, unless they are higher already.
   record SkipIds(int nextId) implements SchemaChange {
+    @Override
+    public String subject() {
+      return SubjectNames.GLOBAL;
+    }
+  }
+
+  /// Gives an imported id the GUID that its source has published, and that records may carry.
+  record ImportGuid(int id, UUID guid) implements SchemaChange {
     @Override
     public String subject() {
       return SubjectNames.GLOBAL;

@@ -8,7 +8,8 @@ public final class SchemaLimits {
   /// Everything together. Users, ACLs and quotas take up to 42 MB of a snapshot's 72 MiB.
   public static final int REGISTRY_BYTES_MAX = 16 << 20;
 
-  /// What an id counts. It does so for ever, because its fingerprint outlives its schema.
+  /// What an id counts. It does so for ever, because its fingerprint outlives its schema. An
+  /// imported GUID counts the same again.
   public static final int ID_BYTES = 64;
 
   /// What a version, or a subject's settings, count besides the subject's name.

@@ -2,10 +2,12 @@ package io.floe.model.schema;
 
 import io.floe.model.schema.SchemaChange.Configure;
 import io.floe.model.schema.SchemaChange.Delete;
+import io.floe.model.schema.SchemaChange.ImportGuid;
 import io.floe.model.schema.SchemaChange.Register;
 import io.floe.model.schema.SchemaChange.SkipIds;
 import io.floe.model.schema.SchemaRefusal.Cause;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Decides changes of the registry. The state machine runs these rules for every entry of its log,
@@ -34,6 +36,9 @@ public final class SchemaRules {
     }
     if (change instanceof Delete delete) {
       return rules.delete(delete);
+    }
+    if (change instanceof ImportGuid guid) {
+      return rules.importGuid(guid);
     }
     return change instanceof Configure configure
         ? rules.configure(configure)
@@ -221,6 +226,35 @@ public final class SchemaRules {
     }
     requireImportable(change.nextId() - 1);
     requireWritable(SubjectNames.GLOBAL);
+    return change;
+  }
+
+  /// A GUID never changes its meaning. Ids share one only if they have the same schema.
+  private @Nullable ImportGuid importGuid(ImportGuid change) {
+    int id = change.id();
+    StoredSchema schema = state.schema(id);
+    if (schema == null) {
+      throw new SchemaRefusal(Cause.UNKNOWN_SCHEMA, "there is no schema with id " + id);
+    }
+    UUID known = state.importedGuids().get(id);
+    if (change.guid().equals(known)) {
+      return null;
+    }
+    if (known != null) {
+      throw new SchemaRefusal(Cause.NOT_PERMITTED, "id " + id + " has the GUID " + known);
+    }
+    state
+        .importedGuids()
+        .forEach(
+            (other, guid) -> {
+              if (guid.equals(change.guid())
+                  && !schema.fingerprint().equals(state.fingerprints().get(other))) {
+                throw new SchemaRefusal(
+                    Cause.NOT_PERMITTED,
+                    "GUID " + guid + " belongs to the schema with id " + other);
+              }
+            });
+    requireRoom(SchemaLimits.ID_BYTES);
     return change;
   }
 

@@ -1,6 +1,7 @@
 package io.floe.model.schema;
 
 import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
@@ -21,6 +22,7 @@ public final class SchemaState {
   private final int nextId;
   private final long sizeBytes;
   private final PSortedMap<Integer, Fingerprint> fingerprints;
+  private final PSortedMap<Integer, UUID> importedGuids;
   private final PSortedMap<Integer, StoredSchema> schemas;
   private final PSortedMap<String, Subject> subjects;
   private final PSortedMap<String, RegistrySettings> settings;
@@ -34,6 +36,7 @@ public final class SchemaState {
     nextId = draft.nextId;
     sizeBytes = draft.sizeBytes;
     fingerprints = draft.fingerprints;
+    importedGuids = draft.importedGuids;
     schemas = draft.schemas;
     subjects = draft.subjects;
     settings = draft.settings;
@@ -64,6 +67,11 @@ public final class SchemaState {
   /// Every id that has ever had a schema.
   public PSortedMap<Integer, Fingerprint> fingerprints() {
     return fingerprints;
+  }
+
+  /// By id, the GUIDs that an import has brought because they do not follow from the schema's text.
+  public PSortedMap<Integer, UUID> importedGuids() {
+    return importedGuids;
   }
 
   public @Nullable StoredSchema schema(int id) {
@@ -139,6 +147,10 @@ public final class SchemaState {
     return inherited(subject, RegistrySettings::normalize, false);
   }
 
+  public boolean validatesNewSchemas(String subject) {
+    return inherited(subject, RegistrySettings::validateNewSchemas, true);
+  }
+
   public RegistryMode mode(String subject) {
     return settings(SubjectNames.GLOBAL).mode() == RegistryMode.READONLY_OVERRIDE
         ? RegistryMode.READONLY_OVERRIDE
@@ -168,6 +180,8 @@ public final class SchemaState {
     } else if (change instanceof SchemaChange.Configure configure) {
       draft.putSettings(configure.subject(), configure.settings());
       draft.settingsRevision = draft.revision;
+    } else if (change instanceof SchemaChange.ImportGuid imported) {
+      draft.putGuid(imported.id(), imported.guid());
     } else {
       draft.nextId = Math.max(nextId, ((SchemaChange.SkipIds) change).nextId());
     }
@@ -186,6 +200,7 @@ public final class SchemaState {
     public int nextId = 1;
     private long sizeBytes;
     private PSortedMap<Integer, Fingerprint> fingerprints = TreePMap.empty();
+    private PSortedMap<Integer, UUID> importedGuids = TreePMap.empty();
     private PSortedMap<Integer, StoredSchema> schemas = TreePMap.empty();
     private PSortedMap<String, Subject> subjects = TreePMap.empty();
     private PSortedMap<String, RegistrySettings> settings = TreePMap.empty();
@@ -201,6 +216,7 @@ public final class SchemaState {
       nextId = state.nextId;
       sizeBytes = state.sizeBytes;
       fingerprints = state.fingerprints;
+      importedGuids = state.importedGuids;
       schemas = state.schemas;
       subjects = state.subjects;
       settings = state.settings;
@@ -221,6 +237,12 @@ public final class SchemaState {
       } else if (!known.equals(fingerprint)) {
         throw new IllegalArgumentException("schema id " + id + " would change its meaning");
       }
+    }
+
+    /// Stores the imported GUID of an id that has none.
+    public void putGuid(int id, UUID guid) {
+      importedGuids = importedGuids.plus(id, guid);
+      sizeBytes += SchemaLimits.ID_BYTES;
     }
 
     /// Stores the schema of an id, unless the id has one.

@@ -10,6 +10,7 @@ import io.floe.model.schema.SchemaChange;
 import io.floe.model.schema.SchemaState;
 import io.floe.model.schema.StoredSchema;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -42,7 +43,8 @@ record GuardedSchemaAdmin(SchemaAdmin admin, Guard guard) implements SchemaAdmin
     return switch (change) {
       case SchemaChange.Register _ -> "register-schema";
       case SchemaChange.Delete _ -> "delete-schema";
-      case SchemaChange.Configure _, SchemaChange.SkipIds _ -> "alter-registry";
+      case SchemaChange.Configure _, SchemaChange.SkipIds _, SchemaChange.ImportGuid _ ->
+          "alter-registry";
     };
   }
 
@@ -57,9 +59,11 @@ record GuardedSchemaAdmin(SchemaAdmin admin, Guard guard) implements SchemaAdmin
           case SchemaChange.Delete(_, int version, boolean isPermanent) ->
               "version=%s permanent=%s".formatted(version == 0 ? "all" : version, isPermanent);
           case SchemaChange.Configure(_, RegistrySettings set) ->
-              "compatibility=%s normalize=%s mode=%s"
-                  .formatted(set.compatibility(), set.normalize(), set.mode());
+              "compatibility=%s normalize=%s mode=%s validateNewSchemas=%s"
+                  .formatted(
+                      set.compatibility(), set.normalize(), set.mode(), set.validateNewSchemas());
           case SchemaChange.SkipIds(int nextId) -> "nextId=" + nextId;
+          case SchemaChange.ImportGuid(int id, UUID guid) -> "id=" + id + " guid=" + guid;
         };
   }
 }

@@ -84,6 +84,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -298,6 +299,9 @@ class GuardRulesTest {
               .needs(ALTER, CLUSTER)
               .audits("alter-registry"),
           changeSchemas(new SchemaChange.Configure("", RegistrySettings.NONE))
+              .needs(ALTER, CLUSTER)
+              .audits("alter-registry"),
+          changeSchemas(new SchemaChange.ImportGuid(1, new UUID(1, 2)))
               .needs(ALTER, CLUSTER)
               .audits("alter-registry"),
           changeSchemas(new SchemaChange.SkipIds(9)).needs(ALTER, CLUSTER).audits("alter-registry"),

@@ -282,7 +282,7 @@ public final class CommandCodec {
               SecurityCodec.versionOf(alter.removed()));
       case SecurityCommand _ -> MetadataCodec.VERSION_8;
       case MirrorCommand _ -> MetadataCodec.VERSION_13;
-      case SchemaCommand _ -> MetadataCodec.VERSION_12;
+      case SchemaCommand schemas -> SchemaCodec.versionOf(schemas.change());
       case TieringCommand _ -> MetadataCodec.VERSION_11;
       case MetadataCommand.CommitRewrite commit when commit.object() != null ->
           MetadataCodec.VERSION_11;

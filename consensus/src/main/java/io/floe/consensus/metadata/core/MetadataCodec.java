@@ -278,7 +278,7 @@ public final class MetadataCodec {
       case CompactionEvent _ -> VERSION_9;
       case BrokerSettingsChanged _ -> VERSION_10;
       case MirrorEvent _ -> VERSION_13;
-      case SchemaEvent _ -> VERSION_12;
+      case SchemaEvent schemas -> SchemaCodec.versionOf(schemas.change());
       case TieringEvent _ -> VERSION_11;
       default -> VERSION_1;
     };

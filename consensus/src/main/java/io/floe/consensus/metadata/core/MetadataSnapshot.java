@@ -126,6 +126,9 @@ public final class MetadataSnapshot {
 
   /// The lowest version that can say all of a state.
   private static int versionOf(MetadataState state) {
+    if (SchemaCodec.needsVersion14(state.schemas())) {
+      return MetadataCodec.VERSION_14;
+    }
     if (!state.mirrors().equals(MirrorState.NONE)) {
       return MetadataCodec.VERSION_13;
     }

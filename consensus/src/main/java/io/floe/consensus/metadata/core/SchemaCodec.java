@@ -10,6 +10,7 @@ import io.floe.model.schema.RegistrySettings;
 import io.floe.model.schema.SchemaChange;
 import io.floe.model.schema.SchemaChange.Configure;
 import io.floe.model.schema.SchemaChange.Delete;
+import io.floe.model.schema.SchemaChange.ImportGuid;
 import io.floe.model.schema.SchemaChange.Register;
 import io.floe.model.schema.SchemaChange.SkipIds;
 import io.floe.model.schema.SchemaFormat;
@@ -20,6 +21,7 @@ import io.floe.model.schema.StoredSchema;
 import io.floe.model.schema.Subject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 ///                u8 2, text subject, i32 version, u8 isPermanent
 ///                u8 3, text subject, settings
 ///                u8 4, i32 next id
+///                u8 5, text subject, settings, u8 validateNewSchemas   (since version 14)
+///                u8 6, i32 id, guid                                    (since version 14)
+///   guid         i64 high, i64 low
 ///   fingerprint  i64 high, i64 low
 ///   schema       u8 format, i32 length, zlib of UTF-8, i32 n, n × {text name, text subject, i32 version}
 ///   settings     u8 compatibility, u8 normalize (1 false, 2 true), u8 mode; 0 is inherited
@@ -42,9 +47,12 @@ import org.jspecify.annotations.Nullable;
 ///   2  id        i32 id, fingerprint, u8 isSet, schema if so
 ///   3  version   text subject, i64 subject's revision, i32 version, i32 id, u8 isDeleted
 ///   4  settings  text subject, settings
+///   5  settings  text subject, settings, u8 validateNewSchemas; among kind 4, since version 14
+///   6  guid      i32 id, guid; since version 14
 /// ```
 ///
 /// Formats, compatibility levels and modes count from 1, in the order of their enums.
+/// `validateNewSchemas` has the codes of `normalize`, and kind 5 is used only if it is set.
 final class SchemaCodec {
   private static final int REFERENCE_BYTES_MIN = 2 + 2 + 4;
   private static final List<SchemaFormat> FORMATS = List.of(SchemaFormat.values());
@@ -53,6 +61,23 @@ final class SchemaCodec {
   private static final List<Boolean> FLAGS = List.of(false, true);
 
   private SchemaCodec() {}
+
+  /// The lowest version that can say all of a change.
+  static int versionOf(SchemaChange change) {
+    return change instanceof ImportGuid
+            || (change instanceof Configure configure && isExtended(configure.settings()))
+        ? MetadataCodec.VERSION_14
+        : MetadataCodec.VERSION_12;
+  }
+
+  static boolean needsVersion14(SchemaState state) {
+    return !state.importedGuids().isEmpty()
+        || state.settings().values().stream().anyMatch(SchemaCodec::isExtended);
+  }
+
+  private static boolean isExtended(RegistrySettings settings) {
+    return settings.validateNewSchemas() != null;
+  }
 
   static void writeChange(ByteWriter out, SchemaChange change) {
     switch (change) {
@@ -63,8 +88,9 @@ final class SchemaCodec {
       case Delete(String subject, int version, boolean isPermanent) ->
           out.u8(2).text(subject).i32(version).flag(isPermanent);
       case Configure(String subject, RegistrySettings settings) ->
-          writeSettings(out.u8(3).text(subject), settings);
+          writeSettings(out.u8(isExtended(settings) ? 5 : 3).text(subject), settings);
       case SkipIds(int nextId) -> out.u8(4).i32(nextId);
+      case ImportGuid(int id, UUID guid) -> writeGuid(out.u8(6).i32(id), guid);
     }
   }
 
@@ -83,8 +109,9 @@ final class SchemaCodec {
         yield new Register(subject, readSchema(in, readFingerprint(in)), id, version);
       }
       case 2 -> new Delete(in.text(), in.i32(), in.flag());
-      case 3 -> new Configure(in.text(), readSettings(in));
+      case 3, 5 -> new Configure(in.text(), readSettings(in, kind == 5));
       case 4 -> new SkipIds(in.i32());
+      case 6 -> new ImportGuid(in.i32(), readGuid(in));
       default -> throw new MalformedBytes("unknown kind " + kind + " of a schema change");
     };
   }
@@ -112,7 +139,11 @@ final class SchemaCodec {
     }
     state
         .settings()
-        .forEach((subject, settings) -> writeSettings(piece.get().u8(4).text(subject), settings));
+        .forEach(
+            (subject, settings) ->
+                writeSettings(
+                    piece.get().u8(isExtended(settings) ? 5 : 4).text(subject), settings));
+    state.importedGuids().forEach((id, guid) -> writeGuid(piece.get().u8(6).i32(id), guid));
   }
 
   static void readPiece(ByteReader in, SchemaState.Draft draft) {
@@ -133,7 +164,8 @@ final class SchemaCodec {
       }
       case 3 ->
           draft.putVersion(in.text(), in.i64(), new Subject.Version(in.i32(), in.i32(), in.flag()));
-      case 4 -> draft.putSettings(in.text(), readSettings(in));
+      case 4, 5 -> draft.putSettings(in.text(), readSettings(in, kind == 5));
+      case 6 -> draft.putGuid(in.i32(), readGuid(in));
       default -> throw new MalformedBytes("metadata snapshot: unknown schema piece " + kind);
     }
   }
@@ -170,11 +202,24 @@ final class SchemaCodec {
   private static void writeSettings(ByteWriter out, RegistrySettings settings) {
     out.u8(code(LEVELS, settings.compatibility())).u8(code(FLAGS, settings.normalize()));
     out.u8(code(MODES, settings.mode()));
+    if (isExtended(settings)) {
+      out.u8(code(FLAGS, settings.validateNewSchemas()));
+    }
   }
 
-  private static RegistrySettings readSettings(ByteReader in) {
-    return new RegistrySettings(
-        value(LEVELS, in.u8()), value(FLAGS, in.u8()), value(MODES, in.u8()));
+  private static RegistrySettings readSettings(ByteReader in, boolean isExtended) {
+    CompatibilityLevel level = value(LEVELS, in.u8());
+    Boolean normalize = value(FLAGS, in.u8());
+    RegistryMode mode = value(MODES, in.u8());
+    return new RegistrySettings(level, normalize, isExtended ? value(FLAGS, in.u8()) : null, mode);
+  }
+
+  private static void writeGuid(ByteWriter out, UUID guid) {
+    out.i64(guid.getMostSignificantBits()).i64(guid.getLeastSignificantBits());
+  }
+
+  private static UUID readGuid(ByteReader in) {
+    return new UUID(in.i64(), in.i64());
   }
 
   private static <T> int code(List<T> values, @Nullable T value) {
