@@ -2,17 +2,20 @@
 
     schema_client.py ADDRESS URLS write FIRST LAST
     schema_client.py ADDRESS URLS read COUNT
+    schema_client.py ADDRESS URLS headers
 
 Version N of Order has N - 1 notes, and references Money. Writing registers each version, and
 produces the order with that id. Reading prints TOPIC ID CENTS for COUNT records.
+`headers` writes one record of each format with its GUID in a header, and prints what it reads.
 """
 
 import json
 import sys
 
 from confluent_kafka import Consumer, Producer
-from confluent_kafka.schema_registry import Schema, SchemaReference, SchemaRegistryClient
+from confluent_kafka.schema_registry import Schema, SchemaReference, SchemaRegistryClient, header_schema_id_serializer
 from confluent_kafka.schema_registry.avro import AvroDeserializer, AvroSerializer
+from confluent_kafka.schema_registry.confluent.types import decimal_pb2
 from confluent_kafka.schema_registry.json_schema import JSONDeserializer, JSONSerializer
 from confluent_kafka.schema_registry.protobuf import ProtobufDeserializer, ProtobufSerializer
 from confluent_kafka.serialization import MessageField, SerializationContext
@@ -96,16 +99,72 @@ def read(count):
         "protobuf": lambda value, context: json_format.MessageToDict(protobuf(value, context)),
         "json": JSONDeserializer(None, schema_registry_client=registry),
     }
+    for record in consume(deserializers, count):
+        context = SerializationContext(record.topic(), MessageField.VALUE)
+        order = deserializers[record.topic()](record.value(), context)
+        print(record.topic(), order["id"], order["price"]["cents"])
+
+
+def consume(topics, count):
     consumer = Consumer({"bootstrap.servers": address, "group.id": "python", "auto.offset.reset": "earliest"})
-    consumer.subscribe(list(deserializers))
+    consumer.subscribe(list(topics))
     for _ in range(count):
         record = consumer.poll(45)
         if record is None or record.error():
             sys.exit(f"no record: {record and record.error()}")
-        context = SerializationContext(record.topic(), MessageField.VALUE)
-        order = deserializers[record.topic()](record.value(), context)
-        print(record.topic(), order["id"], order["price"]["cents"])
+        yield record
     consumer.close()
 
 
-{"write": write, "read": read}[action](*map(int, numbers))
+def nested_class():
+    """Cart.Added follows the entry of a map, and has Confluent's decimal type under its older path."""
+    pool = descriptor_pool.DescriptorPool()
+    for file in [*decimal_pb2.DESCRIPTOR.dependencies, decimal_pb2.DESCRIPTOR]:
+        pool.AddSerializedFile(file.serialized_pb)
+
+    def field(name, number, kind, **more):
+        return {"name": name, "number": number, "type": f"TYPE_{kind}", "label": "LABEL_OPTIONAL"} | more
+
+    entry = [field("key", 1, "STRING"), field("value", 2, "STRING")]
+    cart = {
+        "name": "Cart",
+        "field": [field("tags", 1, "MESSAGE", typeName=".Cart.TagsEntry", label="LABEL_REPEATED")],
+        "nestedType": [
+            {"name": "TagsEntry", "field": entry, "options": {"mapEntry": True}},
+            {"name": "Added", "field": [field("id", 1, "INT32"), field("d", 2, "MESSAGE", typeName=".confluent.type.Decimal")]},
+            {"name": "Removed", "field": [field("removed", 1, "INT32")]},
+        ],
+    }
+    file = {"name": "cart.proto", "syntax": "proto3", "dependency": [decimal_pb2.DESCRIPTOR.name], "messageType": [cart]}
+    pool.Add(json_format.ParseDict(file, descriptor_pb2.FileDescriptorProto()))
+    return message_factory.GetMessageClass(pool.FindMessageTypeByName("Cart.Added"))
+
+
+def headers():
+    """The reader has a client of its own, so it must ask the registry for each GUID."""
+    conf = {"schema.id.serializer": header_schema_id_serializer}
+    order, added = {"id": 7, "price": {"cents": 700}}, nested_class()
+    producer = Producer({"bootstrap.servers": address})
+    for topic, serializer, value in [
+        ("avro", AvroSerializer(registry, avro_schema(1), conf=conf), order),
+        ("protobuf", ProtobufSerializer(added, registry, conf), added(id=7)),
+        ("json", JSONSerializer(json_schema(1), registry, conf=conf), order),
+    ]:
+        context = SerializationContext(topic, MessageField.VALUE, [])
+        producer.produce(topic, serializer(value, context), headers=context.headers)
+    if producer.flush(45):
+        sys.exit("not delivered")
+
+    other = SchemaRegistryClient({"url": urls})
+    protobuf = ProtobufDeserializer(added, schema_registry_client=other)
+    deserializers = {
+        "avro": AvroDeserializer(other),
+        "protobuf": lambda value, context: json_format.MessageToDict(protobuf(value, context)),
+        "json": JSONDeserializer(None, schema_registry_client=other),
+    }
+    for record in consume(deserializers, len(deserializers)):
+        context = SerializationContext(record.topic(), MessageField.VALUE, record.headers())
+        print(record.topic(), deserializers[record.topic()](record.value(), context)["id"])
+
+
+{"write": write, "read": read, "headers": headers}[action](*map(int, numbers))

@@ -104,6 +104,24 @@ final class SchemaClientsMultiJvmTest {
     }
   }
 
+  @Test
+  void recordsWithAGuidInAHeaderAreReadByPythonAndByFloe() throws Exception {
+    assumeTrue(Files.exists(INSTALLED.resolve("python")), "the client is not installed");
+    nodes.start(directory.resolve("data"), "--http", http.getFirst());
+    bootstrap = nodes.bootstrap();
+    String eachTopic = "for t in " + String.join(" ", TOPICS) + "; do $FLOE %s -b $NODES; done";
+    shell(eachTopic.formatted("topic create $t"));
+
+    assertThat(python(url(1), "headers").ok().lines())
+        .containsExactlyInAnyOrder("avro 7", "protobuf 7", "json 7");
+    String order = "{\"id\":7,\"price\":{\"cents\":700}}";
+    assertThat(shell(eachTopic.formatted("consume $t --until-end --decode")).lines())
+        .containsExactly(order, "{\"id\":7}", order);
+    assertThat(get(1, "/subjects/protobuf-value/versions/1/schema").body())
+        .as("Java's deserializer counts the messages of this text")
+        .containsSubsequence("message TagsEntry", "message Added");
+  }
+
   private void assertEveryClientReads(int count) throws InterruptedException {
     List<String> orders =
         TOPICS.stream()
@@ -127,6 +145,10 @@ final class SchemaClientsMultiJvmTest {
   }
 
   private Result python(String action, int... numbers) throws InterruptedException {
+    return python(String.join(",", url(1), url(2), url(3)), action, numbers);
+  }
+
+  private Result python(String urls, String action, int... numbers) throws InterruptedException {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -134,7 +156,7 @@ final class SchemaClientsMultiJvmTest {
                 "PYTHONPATH=" + INSTALLED.resolve("python"),
                 "python3",
                 SOURCES.resolve("python/schema_client.py").toString()));
-    command.addAll(List.of(bootstrap, String.join(",", url(1), url(2), url(3)), action));
+    command.addAll(List.of(bootstrap, urls, action));
     IntStream.of(numbers).forEach(number -> command.add(Integer.toString(number)));
     return Commands.run("", command);
   }

@@ -102,6 +102,34 @@ final class SchemaCommandsMultiJvmTest {
   }
 
   @Test
+  void countsNestedMessagesAsDeclaredAndImportsAGuidThatIsNotComputed() throws Exception {
+    nodes.start(directory.resolve("source"), "--http", http);
+    others.start(directory.resolve("target"));
+    String cart =
+        "syntax = 'proto3'; message Cart { map<int32, int32> m = 1; message A { int32 a = 1; } message B { int32 b = 1; } }";
+    write("cart.proto", cart);
+    write("commented.proto", cart + " // Another text has another GUID.");
+
+    Result result =
+        shell(
+                """
+            set -e
+            floe topic create t >&2; floe schema register t-value cart.proto >&2
+            echo '{"b":1}' | floe produce t --value-schema t-value --value-message Cart.B
+            floe consume t -e | od -An -tx1; floe consume t -e --decode
+            other schema register t-value commented.proto >&2
+            guid() { "$1" schema get t-value --json | grep -o '"guid":"[^"]*"'; }
+            guid floe; guid other; other schema import --from http://%s/registry >&2; guid other
+            """
+                    .formatted(http))
+            .ok();
+
+    List<String> lines = result.lines();
+    assertThat(lines).hasSize(5).startsWith(" 00 00 00 00 01 04 00 02 08 01 0a", "{\"b\":1}");
+    assertThat(lines.get(2)).isNotEqualTo(lines.get(3)).isEqualTo(lines.get(4));
+  }
+
+  @Test
   void importsAllOrNothing() throws Exception {
     nodes.start(directory.resolve("source"), "--http", http);
     others.start(directory.resolve("target"));

@@ -1,12 +1,14 @@
 package io.floe.cli.records;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.floe.adminclient.RemoteHeader;
 import io.floe.adminclient.RemoteRecord;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.output.ControlCharacters;
 import io.floe.cli.output.Terminal;
 import io.floe.cli.schema.RemoteDecoder;
 import io.floe.schemas.Decoded;
+import io.floe.schemas.RecordDecoder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -31,21 +33,34 @@ final class DecodedFields implements AutoCloseable {
 
   /// Null if keys are not decoded, or this one is null.
   @Nullable Decoded key(RemoteRecord record) {
-    return decodesKeys ? decode("key", record.key(), record) : null;
+    return decodesKeys ? decode("key", RecordDecoder.KEY_HEADER, record.key(), record) : null;
   }
 
   @Nullable Decoded value(RemoteRecord record) {
-    return decodesValues ? decode("value", record.value(), record) : null;
+    return decodesValues
+        ? decode("value", RecordDecoder.VALUE_HEADER, record.value(), record)
+        : null;
   }
 
-  private @Nullable Decoded decode(String part, byte @Nullable [] bytes, RemoteRecord record) {
-    Decoded decoded = bytes == null || decoder == null ? null : decoder.decode(bytes);
+  private @Nullable Decoded decode(
+      String part, String header, byte @Nullable [] bytes, RemoteRecord record) {
+    Decoded decoded =
+        bytes == null || decoder == null ? null : decoder.decode(bytes, lastHeader(record, header));
     if (decoded != null && decoded.json() == null && ++rawCount <= WARNINGS_MAX) {
       terminal.warn(
           "the %s at offset %d of partition %d is printed raw: %s"
               .formatted(part, record.offset(), record.partition(), decoded.problem()));
     }
     return decoded;
+  }
+
+  private static byte @Nullable [] lastHeader(RemoteRecord record, String name) {
+    for (RemoteHeader header : record.headers().reversed()) {
+      if (header.name().equals(name)) {
+        return header.value();
+      }
+    }
+    return null;
   }
 
   /// The bytes to print for a key or value. JSON is printed without what a terminal would act on.

@@ -70,7 +70,8 @@ public final class EncodingOptions {
     }
     JsonNode version = registry.get(VersionName.parse(schema).path());
     try {
-      return new RecordEncoder(version.path("id").asInt(), registry.parse(version), message);
+      int id = version.path("id").asInt();
+      return new RecordEncoder(id, registry.parse(id, version), message);
     } catch (InvalidValue | SchemaRefusal e) {
       throw new CommandFailure(
           (message == null

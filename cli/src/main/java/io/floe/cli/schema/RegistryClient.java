@@ -42,8 +42,16 @@ final class RegistryClient {
     return Json.parse(api.exchange(method, RegistryApi.ROOT + path, body));
   }
 
-  /// The schema in a response, with what it references. Errors: also `SchemaRefusal`.
-  ParsedSchema parse(JsonNode response) {
+  /// The schema in a response, as the records of its id need it. Errors: also `SchemaRefusal`.
+  ParsedSchema parse(int id, JsonNode response) {
+    ParsedSchema schema = parse(response);
+    // Only the registry's descriptor tells how this id counts the entries of maps.
+    return schema.messageIndexes().isAmbiguous()
+        ? parse(get("/schemas/ids/" + id + "?format=serialized"))
+        : schema;
+  }
+
+  private ParsedSchema parse(JsonNode response) {
     // A resolver is not kept, because a version's number can be reused after a permanent deletion.
     return new SchemaResolver(this::definition).parse(definition(response));
   }

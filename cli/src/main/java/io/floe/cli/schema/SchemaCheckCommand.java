@@ -6,6 +6,7 @@ import io.floe.cli.http.RouteOptions;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.ExitCodes;
 import io.floe.schemas.SchemaDefinition;
+import io.floe.schemas.registry.ConfluentMessages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -36,7 +37,9 @@ final class SchemaCheckCommand implements Callable<Integer> {
       List<String> lines =
           new ArrayList<>(
               List.of((isCompatible ? "compatible" : "incompatible") + " with " + schema.subject));
-      result.path("messages").forEach(message -> lines.add("  " + message.asText()));
+      ConfluentMessages.descriptions(
+              result.path("messages").valueStream().map(JsonNode::asText).toList())
+          .forEach(message -> lines.add("  " + message));
       route.print(result, () -> lines);
       return isCompatible ? 0 : ExitCodes.FAILURE;
     }

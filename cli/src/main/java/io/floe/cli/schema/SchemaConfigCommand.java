@@ -56,7 +56,7 @@ final class SchemaConfigCommand implements Runnable {
   @Option(names = "--mode", paramLabel = "MODE", description = "${COMPLETION-CANDIDATES}.")
   @Nullable RegistryMode mode;
 
-  @Option(names = "--reset", description = "Inherit all three again.")
+  @Option(names = "--reset", description = "Inherit every setting again.")
   boolean isReset;
 
   @Mixin RouteOptions route = new RouteOptions();
@@ -111,6 +111,9 @@ final class SchemaConfigCommand implements Runnable {
             .put(
                 "mode",
                 registry.get("/mode" + owner + "?defaultToGlobal=true").path("mode").asText());
+    if (config.has("validateNewSchemas")) {
+      settings.set("validateNewSchemas", config.get("validateNewSchemas"));
+    }
     route.print(
         settings,
         () ->

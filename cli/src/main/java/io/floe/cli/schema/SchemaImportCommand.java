@@ -1,5 +1,6 @@
 package io.floe.cli.schema;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.floe.cli.http.ApiClient;
 import io.floe.cli.http.RouteOptions;
 import io.floe.cli.options.HelpOption;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -190,19 +192,36 @@ final class SchemaImportCommand implements Callable<Integer> {
     for (SourceVersion version : plan.registrations()) {
       terminal.progress(
           "importing version %d of %d".formatted(++count, plan.registrations().size()));
-      Map<String, Object> body = SchemaJson.of(version.definition());
-      body.put("id", version.id());
-      body.put("version", version.address().version());
-      var _ =
-          target.send(
-              "POST", RegistryClient.subject(version.address().subject()) + "/versions", body);
+      var _ = register(target, version, null);
     }
+
     plan.deletions()
         .forEach(version -> target.send("DELETE", RegistryClient.version(version), null));
     source.configs.forEach(
         (subject, config) ->
             target.send(
                 "PUT", SourceRegistry.configPath(subject), ConfigJson.of("compatibility", config)));
+    // Last, so that a cluster below the feature level of GUIDs has everything else.
+    for (SourceVersion version : plan.foreignGuids()) {
+      UUID guid = Objects.requireNonNull(version.guid());
+      if (!register(target, version, guid).path("guid").asText().equals(guid.toString())) {
+        throw new CommandFailure(
+            "the schemas are imported, but id %d lacks its GUID %s, which records may name. Upgrade every node, reset the mode of subject '%s' if it has one, and import again"
+                .formatted(version.id(), guid, version.address().subject()));
+      }
+    }
+  }
+
+  private static JsonNode register(
+      RegistryClient target, SourceVersion version, @Nullable UUID guid) {
+    Map<String, Object> body = SchemaJson.of(version.definition());
+    body.put("id", version.id());
+    body.put("version", version.address().version());
+    if (guid != null) {
+      body.put("guid", guid.toString());
+    }
+    return target.send(
+        "POST", RegistryClient.subject(version.address().subject()) + "/versions", body);
   }
 
   private static List<String> lines(Result result) {

@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.floe.cli.http.ApiClient;
 import io.floe.cli.http.RouteOptions;
 import io.floe.cli.options.HelpOption;
+import io.floe.cli.output.CommandFailure;
 import io.floe.schemas.SchemaDefinition;
+import io.floe.schemas.registry.ConfluentMessages;
+import java.net.HttpURLConnection;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,6 +41,12 @@ final class SchemaRegisterCommand implements Runnable {
               List.of(
                   "%s has this schema as version %s, with id %s"
                       .formatted(schema.subject, result.path("version"), result.path("id"))));
+    } catch (CommandFailure failure) {
+      throw failure.status() == HttpURLConnection.HTTP_CONFLICT
+          ? new CommandFailure(
+                  ConfluentMessages.plain(String.valueOf(failure.getMessage())), failure)
+              .withStatus(failure.status())
+          : failure;
     }
   }
 }

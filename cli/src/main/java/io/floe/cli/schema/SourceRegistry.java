@@ -5,6 +5,7 @@ import io.floe.cli.http.ApiClient;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.Terminal;
 import io.floe.http.registry.ConfigJson;
+import io.floe.http.registry.SchemaJson;
 import io.floe.http.rest.Json;
 import io.floe.http.rest.JsonBody;
 import io.floe.http.rest.Problem;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /// Everything that an import reads from another registry.
@@ -87,7 +89,9 @@ final class SourceRegistry {
       boolean isDeleted =
           !live.contains(address.version()) && source.find(RegistryClient.version(address)) == null;
       try {
-        versions.add(new SourceVersion(address, id, isDeleted, RegistryClient.definition(version)));
+        UUID guid = SchemaJson.guid(JsonBody.lenient(Json.write(version)));
+        versions.add(
+            new SourceVersion(address, id, guid, isDeleted, RegistryClient.definition(version)));
       } catch (SchemaRefusal | Problem refusal) {
         unsupported.add(address.describe() + ": " + refusal.getMessage());
       }

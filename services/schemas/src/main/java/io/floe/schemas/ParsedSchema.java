@@ -8,7 +8,10 @@ import io.floe.model.schema.SchemaText;
 import io.floe.model.schema.StoredSchema;
 import io.floe.schemas.avro.AvroBody;
 import io.floe.schemas.format.FormatLimits;
+import io.floe.schemas.format.Incompatibility;
+import io.floe.schemas.format.MessageIndexes;
 import io.floe.schemas.format.Messages;
+import io.floe.schemas.format.Progress;
 import io.floe.schemas.format.SchemaBody;
 import io.floe.schemas.json.JsonSchemaBody;
 import io.floe.schemas.protobuf.ProtobufBody;
@@ -17,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,7 +29,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// A valid schema, linked to the schemas that it references.
 ///
@@ -44,8 +51,11 @@ public final class ParsedSchema {
   private final SchemaBody body;
   private final Fingerprint fingerprint;
 
+  /// @param parser is given the visible schemas
   private ParsedSchema(
-      SchemaFormat format, String text, Map<SchemaReference, ParsedSchema> references) {
+      SchemaFormat format,
+      Map<SchemaReference, ParsedSchema> references,
+      Function<Map<String, ParsedSchema>, SchemaBody> parser) {
     this.format = format;
     this.references = references;
     references.forEach((reference, schema) -> visible.put(reference.name(), schema));
@@ -56,16 +66,40 @@ public final class ParsedSchema {
     }
     depth = references.values().stream().mapToInt(each -> each.depth + 1).max().orElse(0);
     requireWithinLimits();
-    body =
-        switch (format) {
-          case AVRO ->
-              AvroBody.parse(
-                  text, references.values().stream().map(each -> (AvroBody) each.body).toList());
-          case PROTOBUF -> ProtobufBody.parse(text, bodies(ProtobufBody.class));
-          case JSON -> JsonSchemaBody.parse(text, bodies(JsonSchemaBody.class));
-        };
+    body = guarded(() -> parser.apply(visible));
     requireLength(body.text());
-    fingerprint = computeFingerprint();
+    fingerprint = guarded(this::computeFingerprint);
+  }
+
+  private static ParsedSchema of(
+      SchemaFormat format, String text, Map<SchemaReference, ParsedSchema> references) {
+    return new ParsedSchema(
+        format,
+        references,
+        visible ->
+            switch (format) {
+              case AVRO ->
+                  AvroBody.parse(
+                      text,
+                      references.values().stream().map(each -> (AvroBody) each.body).toList());
+              case PROTOBUF -> ProtobufBody.parse(text, bodies(visible, ProtobufBody.class));
+              case JSON -> JsonSchemaBody.parse(text, bodies(visible, JsonSchemaBody.class));
+            });
+  }
+
+  /// The formats' libraries answer some schemas with arbitrary exceptions, or endless recursion.
+  private static <T> T guarded(Supplier<T> work) {
+    try {
+      return work.get();
+    } catch (SchemaRefusal refusal) {
+      throw refusal;
+    } catch (RuntimeException | StackOverflowError e) {
+      throw Messages.invalid(reason(e));
+    }
+  }
+
+  private static String reason(Throwable failure) {
+    return failure instanceof StackOverflowError ? "it is nested too deeply" : Messages.of(failure);
   }
 
   /// Errors: `SchemaRefusal`.
@@ -94,7 +128,7 @@ public final class ParsedSchema {
       }
       references.put(reference, target);
     }
-    return new ParsedSchema(definition.format(), text, references);
+    return of(definition.format(), text, references);
   }
 
   private static String cleaned(String text) {
@@ -151,7 +185,8 @@ public final class ParsedSchema {
     return Messages.invalid("it references more than " + FormatLimits.REFERENCES_MAX + " schemas");
   }
 
-  private <T extends SchemaBody> Map<String, T> bodies(Class<T> type) {
+  private static <T extends SchemaBody> Map<String, T> bodies(
+      Map<String, ParsedSchema> visible, Class<T> type) {
     Map<String, T> bodies = new LinkedHashMap<>();
     visible.forEach((name, schema) -> bodies.put(name, type.cast(schema.body)));
     return bodies;
@@ -169,6 +204,10 @@ public final class ParsedSchema {
                         reference.subject(),
                         Integer.toString(reference.version()),
                         target.fingerprint.hex())));
+    return digest(parts);
+  }
+
+  private static Fingerprint digest(List<String> parts) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
       parts.forEach(
@@ -191,8 +230,49 @@ public final class ParsedSchema {
     return format;
   }
 
+  /// The identity of the schema, without its [#messageIndexes].
   public Fingerprint fingerprint() {
     return fingerprint;
+  }
+
+  /// The fingerprint of a new id, from feature level 11 on. It differs from [#fingerprint] only if
+  /// the message indexes are ambiguous, and then binds the id to the declared ones.
+  public Fingerprint indexedFingerprint() {
+    MessageIndexes indexes = messageIndexes();
+    return indexes.isAmbiguous()
+        ? digest(List.of(fingerprint.hex(), indexes.declared().toString()))
+        : fingerprint;
+  }
+
+  public MessageIndexes messageIndexes() {
+    return body.messageIndexes();
+  }
+
+  /// Equal for the spellings that a subject takes for one version, if their references and message
+  /// indexes agree too.
+  public Fingerprint shape(boolean isNormalized) {
+    return digest(List.of(format.name(), guarded(() -> body.shape(isNormalized))));
+  }
+
+  public Set<SchemaReference> references() {
+    return Collections.unmodifiableSet(references.keySet());
+  }
+
+  /// Null unless it is Protobuf.
+  public ProtobufBody.@Nullable Origin origin() {
+    return format == SchemaFormat.PROTOBUF ? ((ProtobufBody) body).origin() : null;
+  }
+
+  /// See [ProtobufBody#recentImport].
+  public @Nullable String recentImport() {
+    return format == SchemaFormat.PROTOBUF ? ((ProtobufBody) body).recentImport() : null;
+  }
+
+  /// The schema of an id that is stored with this fingerprint.
+  ParsedSchema storedAs(Fingerprint stored) {
+    return stored.equals(fingerprint) || !stored.equals(indexedFingerprint())
+        ? this
+        : new ParsedSchema(format, references, _ -> ((ProtobufBody) body).withDeclaredIndexes());
   }
 
   /// The characters that it keeps in memory, including those of its references.
@@ -201,8 +281,13 @@ public final class ParsedSchema {
   }
 
   public StoredSchema stored() {
+    return stored(fingerprint);
+  }
+
+  /// @param identity [#fingerprint] or [#indexedFingerprint]
+  public StoredSchema stored(Fingerprint identity) {
     return new StoredSchema(
-        format, SchemaText.of(body.text()), List.copyOf(references.keySet()), fingerprint);
+        format, SchemaText.of(body.text()), List.copyOf(references.keySet()), identity);
   }
 
   /// The text, or for Protobuf the descriptor in base64.
@@ -212,27 +297,58 @@ public final class ParsedSchema {
 
   /// The text, for Avro with the referenced types written out.
   public String resolved() {
-    return format == SchemaFormat.AVRO ? ((AvroBody) body).resolved() : body.text();
+    return format == SchemaFormat.AVRO ? guarded(((AvroBody) body)::resolved) : body.text();
   }
 
   /// The same schema with its keys, fields and references in order.
   public ParsedSchema normalized() {
-    return new ParsedSchema(format, body.normalizedText(), sortedReferences());
+    return of(format, guarded(body::normalizedText), sortedReferences());
+  }
+
+  /// Like [#normalized], but the entries of Protobuf maps no longer count in message indexes.
+  public ParsedSchema normalizedWithoutEntries() {
+    return format == SchemaFormat.PROTOBUF
+        ? of(
+            format,
+            guarded(((ProtobufBody) body)::normalizedTextWithoutEntries),
+            sortedReferences())
+        : normalized();
   }
 
   /// See [SchemaBody#validate].
   public void validate() {
-    body.validate();
+    var _ =
+        guarded(
+            () -> {
+              body.validate();
+              return true;
+            });
+  }
+
+  /// See [SchemaBody#validateLeniently].
+  public void validateLeniently() {
+    body.validateLeniently();
   }
 
   /// Why this schema cannot read every value of a writer; empty if it can.
-  public List<String> problemsReading(ParsedSchema writer) {
-    if (format != writer.format) {
-      return List.of("the reader is " + format + ", but the writer is " + writer.format);
+  ///
+  /// @param isAbandoned is polled. Once it is true, the comparison ends with a problem.
+  public List<Incompatibility> problemsReading(ParsedSchema writer, BooleanSupplier isAbandoned) {
+    List<Incompatibility> problems;
+    try {
+      problems =
+          format == writer.format
+              ? body.problemsReading(writer.body, new Progress(isAbandoned))
+              : List.of(
+                  new Incompatibility(
+                      "SCHEMA_TYPE_CHANGED",
+                      "the reader is " + format + ", but the writer is " + writer.format));
+    } catch (RuntimeException | StackOverflowError e) {
+      problems = List.of(Incompatibility.undecided(reason(e)));
     }
-    return body.problemsReading(writer.body).stream()
+    return problems.stream()
         .limit(PROBLEMS_MAX)
-        .map(Messages::shorten)
+        .map(each -> new Incompatibility(each.type(), Messages.shorten(each.description())))
         .toList();
   }
 

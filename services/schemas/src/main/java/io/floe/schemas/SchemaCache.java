@@ -20,9 +20,15 @@ public final class SchemaCache {
 
   private static final int ENTRY_WEIGHT = 256;
 
+  /// About 3 MiB.
+  private static final int SHAPES_MAX = 20_000;
+
   private final LinkedHashMap<Fingerprint, ParsedSchema> recent =
       new LinkedHashMap<>(16, 0.75f, true);
+  private final LinkedHashMap<ShapeKey, Fingerprint> shapes = new LinkedHashMap<>(16, 0.75f, true);
   private long weight;
+
+  private record ShapeKey(Fingerprint schema, boolean isNormalized) {}
 
   public ParsedSchema parse(SchemaState state, StoredSchema stored) {
     return parse(state, stored, new HashMap<>());
@@ -33,13 +39,33 @@ public final class SchemaCache {
     return parse(state, definition, new HashMap<>());
   }
 
+  /// See [ParsedSchema#shape]. Shapes outlast their schemas here, because each new version is
+  /// compared with those of the whole subject.
+  public Fingerprint shape(SchemaState state, StoredSchema stored, boolean isNormalized) {
+    ShapeKey key = new ShapeKey(stored.fingerprint(), isNormalized);
+    Fingerprint shape;
+    synchronized (this) {
+      shape = shapes.get(key);
+    }
+    if (shape == null) {
+      shape = parse(state, stored).shape(isNormalized);
+      synchronized (this) {
+        shapes.put(key, shape);
+        if (shapes.size() > SHAPES_MAX) {
+          shapes.pollFirstEntry();
+        }
+      }
+    }
+    return shape;
+  }
+
   /// @param used what this call has parsed, which the cache may have dropped again
   private ParsedSchema parse(
       SchemaState state, StoredSchema stored, Map<Fingerprint, ParsedSchema> used) {
     Fingerprint key = stored.fingerprint();
     ParsedSchema schema = used.containsKey(key) ? used.get(key) : cached(key);
     if (schema == null) {
-      schema = parse(state, SchemaDefinition.of(stored), used);
+      schema = parse(state, SchemaDefinition.of(stored), used).storedAs(key);
       keep(key, schema);
     }
     used.put(key, schema);

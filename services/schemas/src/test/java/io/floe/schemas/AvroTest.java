@@ -4,6 +4,7 @@ import static io.floe.schemas.Examples.avro;
 import static io.floe.schemas.Examples.decode;
 import static io.floe.schemas.Examples.encode;
 import static io.floe.schemas.Examples.parse;
+import static io.floe.schemas.Examples.problems;
 import static io.floe.schemas.Examples.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -120,10 +121,12 @@ final class AvroTest {
       {'type':'fixed','name':'F','size':1}          | {'type':'fixed','name':'F','size':2}              | field Order.a: the reader has 1 bytes and the writer 2
       {'type':'fixed','name':'F','size':1}          | {'type':'fixed','name':'G','size':1}              | field Order.a: the reader's type F has no alias for the writer's G
       'int'},{'name':'b','type':'int'               | 'int'                                             | field Order.b: the writer lacks it, and the reader has no default for it
-      ['null',{'type':'record','name':'R','fields':[{'name':'zip','type':'int'}]}] | ['null',{'type':'record','name':'R','fields':[]}] | field Order.a: field R.zip: the writer lacks it, and the reader has no default for it
+      ['null',{'type':'record','name':'R','fields':[{'name':'zip','type':'int'}]}] | ['null',{'type':'record','name':'R','fields':[]}] | field Order.a.zip: the writer lacks it, and the reader has no default for it
+      'int','aliases':['b']                         | 'int'},{'name':'b','type':'int'                   | field Order.a: its name and aliases match several fields of the writer, [a, b]
+      'int'},{'name':'c','type':'long','aliases':['b','c'] | 'int'},{'name':'b','type':'int'            |
       """)
   void namesTheFieldAndTheRule(String reader, String writer, String problem) {
-    assertThat(field(reader).problemsReading(field(writer)))
+    assertThat(problems(field(reader), field(writer)))
         .isEqualTo(Stream.ofNullable(problem).toList());
   }
 

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.apache.avro.Schema;
+import org.apache.avro.SchemaCompatibility;
 import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.DecoderFactory;
@@ -55,7 +56,13 @@ final class CompatibleValuesTest {
       List<String> texts = Generated.pair(format, random);
       ParsedSchema reader = parse(format, texts.getFirst());
       ParsedSchema writer = parse(format, texts.getLast());
-      if (!reader.problemsReading(writer).isEmpty()) {
+      boolean isCompatible = Examples.problems(reader, writer).isEmpty();
+      if (format == SchemaFormat.AVRO) {
+        assertThat(isCompatible)
+            .as("Avro's own verdict on %s", texts)
+            .isEqualTo(avroAccepts(reader, writer));
+      }
+      if (!isCompatible) {
         incompatible++;
       } else if (!reader.fingerprint().equals(writer.fingerprint())) {
         compatible++;
@@ -72,6 +79,15 @@ final class CompatibleValuesTest {
       }
     }
     assertThat(List.of(compatible, incompatible)).allMatch(count -> count > PAIRS / 20);
+  }
+
+  private static boolean avroAccepts(ParsedSchema reader, ParsedSchema writer) {
+    return SchemaCompatibility.checkReaderWriterCompatibility(
+            new Schema.Parser().parse(reader.resolved()),
+            new Schema.Parser().parse(writer.resolved()))
+        .getResult()
+        .getIncompatibilities()
+        .isEmpty();
   }
 
   private void readAvro(ParsedSchema reader, ParsedSchema writer) throws IOException {

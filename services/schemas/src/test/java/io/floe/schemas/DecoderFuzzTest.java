@@ -47,14 +47,14 @@ final class DecoderFuzzTest {
     Random random = new Random(seed);
     ParsedSchema schema = schema(format);
     byte[] valid = encode(schema, VALUE);
-    RecordDecoder decoder = new RecordDecoder(_ -> schema);
-    assertThat(decoder.decode(ByteBuffer.wrap(valid)).json()).contains("text");
+    RecordDecoder decoder = new RecordDecoder(_ -> schema, _ -> 1);
+    assertThat(decoder.decode(ByteBuffer.wrap(valid), null).json()).contains("text");
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     for (int round = 0; round < ROUNDS; round++) {
       byte[] record = damaged(valid, random);
       String name = "-Dfloe.seed=" + seed + ": " + HexFormat.of().formatHex(record);
       long before = threads.getCurrentThreadAllocatedBytes();
-      Decoded decoded = decoder.decode(ByteBuffer.wrap(record));
+      Decoded decoded = decoder.decode(ByteBuffer.wrap(record), null);
       assertThat(threads.getCurrentThreadAllocatedBytes() - before)
           .as(name)
           .isLessThan(ALLOCATED_BYTES_MAX);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.model.schema.SchemaFormat;
 import io.floe.model.schema.SchemaReference;
 import io.floe.model.schema.SchemaRefusal;
+import io.floe.schemas.format.Incompatibility;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -67,7 +68,7 @@ public final class Examples {
 
   /// The JSON with single quotes, or the problem.
   public static String decode(ParsedSchema schema, byte[] record) {
-    Decoded decoded = new RecordDecoder(_ -> schema).decode(ByteBuffer.wrap(record));
+    Decoded decoded = new RecordDecoder(_ -> schema, _ -> ID).decode(ByteBuffer.wrap(record), null);
     return decoded.json() == null ? decoded.problem() : decoded.json().replace('"', '\'');
   }
 
@@ -84,5 +85,12 @@ public final class Examples {
     } catch (SchemaRefusal refusal) {
       return refusal.text();
     }
+  }
+
+  /// Why the reader cannot read the writer.
+  public static List<String> problems(ParsedSchema reader, ParsedSchema writer) {
+    return reader.problemsReading(writer, () -> false).stream()
+        .map(Incompatibility::description)
+        .toList();
   }
 }

@@ -3,6 +3,7 @@ package io.floe.schemas;
 import static io.floe.schemas.Examples.decode;
 import static io.floe.schemas.Examples.encode;
 import static io.floe.schemas.Examples.json;
+import static io.floe.schemas.Examples.problems;
 import static io.floe.schemas.Examples.quoted;
 import static io.floe.schemas.Examples.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -62,7 +63,7 @@ final class JsonSchemaTest {
       {'$schema':'2020-12','prefixItems':[{'type':'null'}]}    | {'items':[{'type':'null'}],'additionalItems':false}         |
       """)
   void namesTheFieldAndTheRule(String reader, String writer, String problem) {
-    List<String> problems = json(reader).problemsReading(json(writer));
+    List<String> problems = problems(json(reader), json(writer));
     if (problem == null) {
       assertThat(problems).isEmpty();
     } else {
@@ -133,11 +134,38 @@ final class JsonSchemaTest {
                     ",", "{'$ref':'#/definitions/d0','definitions':{'d60':{},", "}}"));
     ParsedSchema writer = json("{'const':'" + "a".repeat(60) + "'}");
     for (String reader : List.of(doubling, "{'$ref':'#'}", "{'pattern':'^(.*a){20}b'}")) {
-      assertThat(json(reader).problemsReading(writer))
-          .singleElement()
-          .asString()
-          .contains("too complex");
+      assertThat(problems(json(reader), writer)).singleElement().asString().contains("too complex");
     }
+  }
+
+  /// In the text, `<k>` stands for an object that the constant `k` tells from the others.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'oneOf':[{'oneOf':[<a>,<b>]},<c>]}",
+        "{'oneOf':[{'anyOf':[<a>,<b>]},{'oneOf':[<c>,{'oneOf':[<d>,{'type':'null'}]}]}]}",
+        "{'oneOf':[{'$ref':'#/definitions/x'},<c>],'definitions':{'x':{'oneOf':[<a>,<b>]}}}",
+        "{'oneOf':[<a>,{'type':'object','required':['k'],'properties':{'k':{'oneOf':[{'const':'b'},{'const':'c'}]}}}]}",
+        "{'oneOf':[{'properties':{'k':{'const':'a'},'v':{'enum':[%s]}},'required':['k']},{'properties':{'k':{'const':'b'}},'required':['k']}]}"
+      })
+  void tellsTheBranchesOfNestedUnionsApart(String shape) {
+    String text =
+        shape.replaceAll(
+            "<(.)>",
+            "{'type':'object','required':['k'],'properties':{'k':{'const':'$1'},'v':{'enum':[%s]}}}");
+    ParsedSchema narrow = json(text.replace("%s", "1"));
+    ParsedSchema wide = json(text.replace("%s", "1,2"));
+
+    assertThat(problems(wide, narrow)).isEmpty();
+    assertThat(problems(narrow, wide)).first().asString().contains("field v", "value 2");
+  }
+
+  @Test
+  void refusesANestedBranchThatBeginsToOverlap() {
+    String text = "{'oneOf':[{'oneOf':[{'const':1},{'type':'%s'}]},{'type':'string'}]}";
+
+    assertThat(problems(json(text.formatted("string")), json(text.formatted("null"))))
+        .anyMatch(each -> each.contains("several branches"));
   }
 
   @Test

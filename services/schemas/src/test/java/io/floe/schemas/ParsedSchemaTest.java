@@ -14,10 +14,13 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 final class ParsedSchemaTest {
@@ -122,7 +125,8 @@ final class ParsedSchemaTest {
             id -> {
               asked.add(id);
               throw new SchemaRefusal(Cause.UNKNOWN_SCHEMA, "unknown");
-            });
+            },
+            _ -> 1);
     for (String hex :
         List.of(
             "0000000102ff",
@@ -131,8 +135,52 @@ final class ParsedSchemaTest {
             "00000001",
             "7b7d202020",
             "00ffffffff")) {
-      assertThat(decoder.decode(ByteBuffer.wrap(HexFormat.of().parseHex(hex))).json()).isNull();
+      assertThat(decoder.decode(ByteBuffer.wrap(HexFormat.of().parseHex(hex)), null).json())
+          .isNull();
     }
     assertThat(asked).containsExactly(258);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      AVRO     | 01<guid>       | 02           | {"a":1}
+      AVRO     | 0000000007     | 02           | {"a":1}
+      AVRO     |                | 01<guid>02   | {"a":1}
+      PROTOBUF | 01<guid>0202   | 0801         | {"b":1}
+      PROTOBUF | 01<guid>00     | ''           | {"a":0}
+      PROTOBUF | 01<guid>       | 0801         | {"a":1}
+      AVRO     | 01<other>      | 02           | no such GUID
+      AVRO     | 01ff           | 000000000702 | its schema header has neither an id nor a GUID
+      AVRO     | ''             | 02           | its schema header has neither an id nor a GUID
+      """)
+  void findsTheSchemaThatAHeaderNames(
+      SchemaFormat format, String header, String value, String result) {
+    ParsedSchema schema =
+        format == SchemaFormat.AVRO
+            ? avro("{'name':'a','type':'int'}")
+            : Examples.proto("message A { int32 a = 1; } message B { int32 b = 1; }");
+    RecordDecoder decoder =
+        new RecordDecoder(
+            Map.of(7, schema)::get,
+            guid -> {
+              if (!guid.equals(new UUID(1, 2))) {
+                throw new SchemaRefusal(Cause.UNKNOWN_SCHEMA, "no such GUID");
+              }
+              return 7;
+            });
+
+    Decoded decoded = decoder.decode(bytes(value), header == null ? null : bytes(header));
+
+    assertThat(decoded.json() == null ? decoded.problem() : decoded.json()).isEqualTo(result);
+    assertThat(decoded.schemaId()).isEqualTo(decoded.json() == null ? null : 7);
+  }
+
+  private static ByteBuffer bytes(String hex) {
+    String digits =
+        hex.replace("<guid>", "%016x%016x".formatted(1, 2)).replace("<other>", "ab".repeat(16));
+    return ByteBuffer.wrap(HexFormat.of().parseHex(digits));
   }
 }

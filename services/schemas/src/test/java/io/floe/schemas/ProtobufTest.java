@@ -3,6 +3,7 @@ package io.floe.schemas;
 import static io.floe.schemas.Examples.decode;
 import static io.floe.schemas.Examples.encode;
 import static io.floe.schemas.Examples.parse;
+import static io.floe.schemas.Examples.problems;
 import static io.floe.schemas.Examples.proto;
 import static io.floe.schemas.Examples.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -108,8 +109,7 @@ final class ProtobufTest {
             "default = \"\\377a\"",
             "Köln",
             "-inf")
-        .containsSubsequence(
-            "message First", "map<int32, .google.type.Money> prices", "message Second");
+        .containsSubsequence("message First", "message PricesEntry", "message Second");
     assertThat(refusal(() -> printed)).isEqualTo("accepted");
   }
 
@@ -189,7 +189,7 @@ final class ProtobufTest {
       int32 a = 1;                             | message Inner {}                         | message Order.Inner: the reader lacks it
       """)
   void namesTheFieldAndTheRule(String reader, String writer, String problem) {
-    List<String> problems = order(reader).problemsReading(order(writer));
+    List<String> problems = problems(order(reader), order(writer));
     if (problem == null) {
       assertThat(problems).isEmpty();
     } else {
@@ -201,8 +201,9 @@ final class ProtobufTest {
   void comparesReferencedMessages() {
     String text = "import 'm.proto'; message Order { M m = 1; }";
     assertThat(
-            proto(text, "m.proto", proto("message M { string a = 1; }"))
-                .problemsReading(proto(text, "m.proto", proto("message M { int32 a = 1; }"))))
+            problems(
+                proto(text, "m.proto", proto("message M { string a = 1; }")),
+                proto(text, "m.proto", proto("message M { int32 a = 1; }"))))
         .singleElement()
         .asString()
         .startsWith("field M.a");

@@ -7,37 +7,106 @@ import io.floe.model.schema.RegistrySettings;
 import io.floe.model.schema.SchemaRefusal;
 import io.floe.model.schema.SchemaRefusal.Cause;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Configs in the JSON of Confluent's API.
 public final class ConfigJson {
-  private static final Set<String> CONFIG_FIELDS =
-      Set.of("compatibility", "compatibilityLevel", "normalize");
+  private static final List<String> LEVEL = List.of("compatibility", "compatibilityLevel");
+  private static final String NORMALIZE = "normalize";
+  private static final String VALIDATE = "validateNewSchemas";
+
+  /// Confluent's other configs. Each has one value that describes what Floe does in any case.
+  private static final Map<String, Object> FIXED =
+      Map.of(
+          "validateFields",
+          false,
+          "validateRules",
+          false,
+          "compatibilityPolicy",
+          "STRICT",
+          "alias",
+          "",
+          "aliasForDeks",
+          "",
+          "compatibilityGroup",
+          "",
+          "defaultMetadata",
+          Map.of(),
+          "overrideMetadata",
+          Map.of(),
+          "defaultRuleSet",
+          Map.of(),
+          "overrideRuleSet",
+          Map.of());
 
   private ConfigJson() {}
 
   /// A config as a request or a response has it. Errors: `SchemaRefusal`, also for other settings.
   public static RegistrySettings read(JsonBody config) {
+    return update(RegistrySettings.NONE, config);
+  }
+
+  /// Applies a request, in which an explicit null removes a setting. Errors: as for [#read].
+  static RegistrySettings update(RegistrySettings old, JsonBody config) {
+    config.entries().forEach(ConfigJson::requireSupported);
+    List<CompatibilityLevel> levels =
+        LEVEL.stream()
+            .map(config::get)
+            .filter(JsonBody::isPresent)
+            .map(level -> constant(level, CompatibilityLevel.class, Cause.INVALID_COMPATIBILITY))
+            .distinct()
+            .toList();
+    if (levels.size() > 1) {
+      throw new SchemaRefusal(
+          Cause.INVALID_COMPATIBILITY, "compatibility and compatibilityLevel differ");
+    }
+    boolean removesLevel = LEVEL.stream().map(config::get).anyMatch(JsonBody::isNull);
+    return new RegistrySettings(
+        !levels.isEmpty() ? levels.getFirst() : removesLevel ? null : old.compatibility(),
+        flag(config.get(NORMALIZE), old.normalize()),
+        flag(config.get(VALIDATE), old.validateNewSchemas()),
+        old.mode());
+  }
+
+  private static @Nullable Boolean flag(JsonBody value, @Nullable Boolean old) {
+    return value.isPresent() ? Boolean.valueOf(value.flag()) : value.isNull() ? null : old;
+  }
+
+  private static void requireSupported(String name, JsonBody value) {
+    if (LEVEL.contains(name) || name.equals(NORMALIZE) || name.equals(VALIDATE) || value.isNull()) {
+      return;
+    }
+    Object fixed = FIXED.get(name);
+    boolean isFixed =
+        fixed instanceof String text
+            ? value.isString() && value.string().equalsIgnoreCase(text)
+            : fixed != null && !value.hasContent();
+    if (!isFixed) {
+      throw new SchemaRefusal(
+          Cause.NOT_PERMITTED,
+          "the config "
+              + Problem.quote(name)
+              + " is not supported; Floe has compatibility, "
+              + NORMALIZE
+              + " and "
+              + VALIDATE);
+    }
+  }
+
+  /// What a valid request has asked for, as the response to it.
+  static Map<String, Object> confirmation(JsonBody config) {
+    Map<String, Object> json = of("compatibility", read(config));
     config
         .entries()
         .forEach(
             (name, value) -> {
-              if (!CONFIG_FIELDS.contains(name) && value.hasContent()) {
-                throw new SchemaRefusal(
-                    Cause.NOT_PERMITTED, "the config " + Problem.quote(name) + " is not supported");
+              if (value.isPresent() && FIXED.containsKey(name)) {
+                json.put(name, FIXED.get(name));
               }
             });
-    JsonBody level =
-        config.get(
-            config.get("compatibility").isPresent() ? "compatibility" : "compatibilityLevel");
-    JsonBody normalize = config.get("normalize");
-    return new RegistrySettings(
-        level.isPresent()
-            ? constant(level, CompatibilityLevel.class, Cause.INVALID_COMPATIBILITY)
-            : null,
-        normalize.isPresent() ? normalize.flag() : null,
-        null);
+    return json;
   }
 
   static <E extends Enum<E>> E constant(JsonBody value, Class<E> type, Cause otherwise) {
@@ -57,7 +126,10 @@ public final class ConfigJson {
       json.put(levelField, settings.compatibility());
     }
     if (settings.normalize() != null) {
-      json.put("normalize", settings.normalize());
+      json.put(NORMALIZE, settings.normalize());
+    }
+    if (settings.validateNewSchemas() != null) {
+      json.put(VALIDATE, settings.validateNewSchemas());
     }
     return json;
   }

@@ -20,8 +20,12 @@ final class IdHandlers {
     if (context.startsWith(":.")) {
       SchemaRules.requireValidName(context);
     }
-    int id = request.id();
-    SchemaState state = request.call().metadata().schemas();
+    return readable(request, request.call().metadata().schemas(), request.id());
+  }
+
+  /// @param known is returned if it will do
+  static SchemaState readable(RegistryCall request, SchemaState known, int id) {
+    SchemaState state = known;
     if (!request.rights().mayRead(state, id)) {
       state = request.registry().latest();
       var _ = Versions.schema(state, id);
@@ -34,7 +38,7 @@ final class IdHandlers {
 
   static Object get(RegistryCall request) {
     SchemaState state = readable(request);
-    Map<String, Object> json = SchemaJson.of(request, state, Versions.schema(state, request.id()));
+    Map<String, Object> json = SchemaJson.of(request, state, request.id());
     if (request.flag("fetchMaxId")) {
       json.put("maxId", request.registry().latest().nextId() - 1);
     }

@@ -5,12 +5,14 @@ import io.floe.api.security.SchemaRights;
 import io.floe.http.rest.Await;
 import io.floe.http.rest.Call;
 import io.floe.http.rest.Problem;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.schema.SchemaChange;
 import io.floe.model.schema.SchemaRefusal;
 import io.floe.model.schema.SchemaState;
 import io.floe.schemas.SchemaCache;
 import io.floe.schemas.registry.Registry;
 import io.floe.schemas.registry.RegistryStore;
+import io.floe.schemas.registry.SchemaGuids;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -19,6 +21,8 @@ import java.util.concurrent.locks.LockSupport;
 record NodeStore(Call call) implements RegistryStore {
   /// Entries are found by their content, so nodes in one process can share it.
   static final SchemaCache CACHE = new SchemaCache();
+
+  static final SchemaGuids GUIDS = new SchemaGuids();
 
   /// A read outlasts an election, because some serializers fail a record at the first error.
   private static final Duration ELECTION_WAIT = Duration.ofSeconds(5);
@@ -67,5 +71,18 @@ record NodeStore(Call call) implements RegistryStore {
           throw new SchemaRefusal(SchemaRefusal.Cause.NOT_PERMITTED, refusal.message());
       default -> throw Problem.refused(refusal);
     };
+  }
+
+  @Override
+  public FeatureLevel featureLevel() {
+    return call.metadata().featureLevel();
+  }
+
+  /// Virtual threads are not preempted, so a long check also gives way to other requests here.
+  @Override
+  @SuppressWarnings("ThreadPriorityCheck")
+  public boolean isAbandoned() {
+    Thread.yield();
+    return call.request().isAbandoned().getAsBoolean();
   }
 }

@@ -7,6 +7,8 @@ import io.floe.model.schema.StoredSchema;
 import io.floe.schemas.ParsedSchema;
 import io.floe.schemas.RecordDecoder;
 import io.floe.schemas.registry.Versions;
+import java.util.List;
+import java.util.UUID;
 
 /// The schemas with which a caller may decode records.
 ///
@@ -16,7 +18,16 @@ public final class ReadableSchemas {
   private ReadableSchemas() {}
 
   public static RecordDecoder decoder(Call call) {
-    return new RecordDecoder(id -> schema(call, id));
+    return new RecordDecoder(id -> schema(call, id), guid -> id(call, guid));
+  }
+
+  private static int id(Call call, UUID guid) {
+    SchemaState state = call.metadata().schemas();
+    List<Integer> ids = NodeStore.GUIDS.ids(state, guid);
+    return ids.stream()
+        .filter(id -> NodeStore.rights(call).mayRead(state, id))
+        .findFirst()
+        .orElse(ids.getFirst());
   }
 
   private static ParsedSchema schema(Call call, int id) {

@@ -58,6 +58,11 @@ record RegistryCall(Call call) {
     return name;
   }
 
+  /// Whether the path has the default context in place of a subject, and so means all of them.
+  static boolean namesContext(Call call) {
+    return call.path("subject").equals(DEFAULT_CONTEXT);
+  }
+
   /// The parameter `subjectPrefix`.
   String subjectPrefix() {
     String given = Objects.toString(call.query("subjectPrefix"), "");

@@ -24,10 +24,14 @@ import java.util.function.Function;
 /// DELETE refuse them.
 public final class RegistryRoutes {
   private static final String ID = "/schemas/ids/{id}";
+  private static final String GUID = "/schemas/guids/{guid}";
   private static final String SUBJECT = "/subjects/{subject}";
   private static final String VERSION = SUBJECT + "/versions/{version}";
   private static final Rule OPEN = Rule.ANY_CALLER;
   private static final Rule ADMINISTRATOR = Rule.cluster(AclOperation.ALTER);
+
+  private static final Rule SETTINGS_READER =
+      call -> (RegistryCall.namesContext(call) ? OPEN : subject(DESCRIBE)).check(call);
 
   private RegistryRoutes() {}
 
@@ -37,6 +41,8 @@ public final class RegistryRoutes {
         route("GET", ID + "/schema", OPEN, IdHandlers::text),
         route("GET", ID + "/subjects", OPEN, IdHandlers::subjects),
         route("GET", ID + "/versions", OPEN, IdHandlers::versions),
+        route("GET", GUID, OPEN, GuidHandlers::get),
+        route("GET", GUID + "/ids", OPEN, GuidHandlers::ids),
         route("GET", "", OPEN, _ -> Map.of()),
         route("GET", "/contexts", OPEN, _ -> List.of(".")),
         route("GET", "/schemas/types", OPEN, _ -> SchemaFormat.values()),
@@ -63,7 +69,7 @@ public final class RegistryRoutes {
         route("GET", "/config", OPEN, global(SettingHandlers::config)),
         route("PUT", "/config", ADMINISTRATOR, global(SettingHandlers::setConfig)),
         route("DELETE", "/config", ADMINISTRATOR, global(SettingHandlers::deleteConfig)),
-        route("GET", "/config/{subject}", subject(DESCRIBE), own(SettingHandlers::config)),
+        route("GET", "/config/{subject}", SETTINGS_READER, own(SettingHandlers::config)),
         route("PUT", "/config/{subject}", subject(ALTER_CONFIGS), own(SettingHandlers::setConfig)),
         route(
             "DELETE",
@@ -72,8 +78,8 @@ public final class RegistryRoutes {
             own(SettingHandlers::deleteConfig)),
         route("GET", "/mode", OPEN, global(SettingHandlers::mode)),
         route("PUT", "/mode", ADMINISTRATOR, global(SettingHandlers::setMode), "force"),
-        route("DELETE", "/mode", ADMINISTRATOR, global(SettingHandlers::deleteMode)),
-        route("GET", "/mode/{subject}", subject(DESCRIBE), own(SettingHandlers::mode)),
+        route("DELETE", "/mode", ADMINISTRATOR, global(SettingHandlers::deleteMode), "recursive"),
+        route("GET", "/mode/{subject}", SETTINGS_READER, own(SettingHandlers::mode)),
         route(
             "PUT",
             "/mode/{subject}",
@@ -81,7 +87,11 @@ public final class RegistryRoutes {
             own(SettingHandlers::setMode),
             "force"),
         route(
-            "DELETE", "/mode/{subject}", subject(ALTER_CONFIGS), own(SettingHandlers::deleteMode)));
+            "DELETE",
+            "/mode/{subject}",
+            subject(ALTER_CONFIGS),
+            own(SettingHandlers::deleteMode),
+            "recursive"));
   }
 
   private static Route route(
@@ -120,6 +130,12 @@ public final class RegistryRoutes {
   }
 
   private static Function<RegistryCall, Object> own(Function<SettingHandlers, Object> handler) {
-    return request -> handler.apply(new SettingHandlers(request, request.subject()));
+    return request ->
+        handler.apply(
+            new SettingHandlers(
+                request,
+                RegistryCall.namesContext(request.call())
+                    ? SubjectNames.GLOBAL
+                    : request.subject()));
   }
 }

@@ -12,10 +12,14 @@ import io.floe.model.schema.StoredSchema;
 import io.floe.schemas.SchemaDefinition;
 import io.floe.schemas.format.FormatLimits;
 import io.floe.schemas.registry.Registry;
+import io.floe.schemas.registry.SchemaGuids;
+import io.floe.schemas.registry.Versions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// Schemas in the JSON of Confluent's API.
 public final class SchemaJson {
@@ -74,8 +78,11 @@ public final class SchemaJson {
     }
     String subject = RegistryCall.unqualified(reference.get("subject").string());
     SchemaRules.requireValidName(subject);
-    return new SchemaReference(
-        name, subject, reference.get("version").integer(1, Integer.MAX_VALUE));
+    int version = reference.get("version").integer(Versions.LATEST, Integer.MAX_VALUE);
+    if (version == 0) {
+      throw reference.get("version").invalid("must be a version's number, or -1 for the latest");
+    }
+    return new SchemaReference(name, subject, version);
   }
 
   /// An id or a version; 0 if there is none, which clients also write as -1.
@@ -83,6 +90,16 @@ public final class SchemaJson {
     return body.get(field).isPresent()
         ? Math.max(0, body.get(field).integer(-1, Integer.MAX_VALUE))
         : 0;
+  }
+
+  /// The GUID that a version has at its source, or null. Errors: `SchemaRefusal`.
+  public static @Nullable UUID guid(JsonBody body) {
+    JsonBody given = body.get("guid");
+    UUID guid = given.isString() ? SchemaGuids.parse(given.string()) : null;
+    if (guid == null && given.isPresent() && !(given.isString() && given.string().isEmpty())) {
+      throw new SchemaRefusal(Cause.INVALID_SCHEMA, "guid must be a UUID");
+    }
+    return guid;
   }
 
   public static Map<String, Object> of(SchemaDefinition definition) {
@@ -95,9 +112,15 @@ public final class SchemaJson {
     return json;
   }
 
-  static Map<String, Object> of(RegistryCall request, SchemaState state, StoredSchema schema) {
-    return of(
-        new SchemaDefinition(schema.format(), request.text(state, schema), schema.references()));
+  static Map<String, Object> of(RegistryCall request, SchemaState state, int id) {
+    StoredSchema schema = Versions.schema(state, id);
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("guid", SchemaGuids.of(state, id).toString());
+    json.putAll(
+        of(
+            new SchemaDefinition(
+                schema.format(), request.text(state, schema), schema.references())));
+    return json;
   }
 
   static Map<String, Object> of(RegistryCall request, Registry.Found found) {
@@ -105,7 +128,7 @@ public final class SchemaJson {
     json.put("subject", found.subject());
     json.put("version", found.version().number());
     json.put("id", found.version().id());
-    json.putAll(of(request, found.state(), found.schema()));
+    json.putAll(of(request, found.state(), found.version().id()));
     if (found.version().isDeleted()) {
       json.put("deleted", true);
     }

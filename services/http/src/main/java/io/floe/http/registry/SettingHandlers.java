@@ -1,5 +1,6 @@
 package io.floe.http.registry;
 
+import io.floe.http.rest.JsonBody;
 import io.floe.model.schema.RegistryMode;
 import io.floe.model.schema.RegistrySettings;
 import io.floe.model.schema.SchemaChange;
@@ -26,29 +27,29 @@ record SettingHandlers(RegistryCall request, String subject) {
   }
 
   private Map<String, Object> config(SchemaState state) {
-    Boolean normalize =
-        state.normalizes(subject) ? Boolean.TRUE : state.settings(subject).normalize();
+    RegistrySettings own = state.settings(subject);
+    RegistrySettings global = state.settings(SubjectNames.GLOBAL);
     return ConfigJson.of(
         "compatibilityLevel",
         inherits()
-            ? new RegistrySettings(state.compatibility(subject), normalize, null)
-            : state.settings(subject));
+            ? new RegistrySettings(
+                state.compatibility(subject),
+                own.normalize() != null ? own.normalize() : global.normalize(),
+                own.validateNewSchemas() != null
+                    ? own.validateNewSchemas()
+                    : global.validateNewSchemas(),
+                null)
+            : own);
   }
 
   Object setConfig() {
-    RegistrySettings given = ConfigJson.read(request.body());
-    if (!given.hasConfig()) {
-      throw new SchemaRefusal(
-          Cause.INVALID_COMPATIBILITY, "the config has neither compatibility nor normalize");
+    JsonBody given = request.body();
+    Map<String, Object> confirmation = ConfigJson.confirmation(given);
+    if (given.entries().isEmpty()) {
+      throw new SchemaRefusal(Cause.INVALID_COMPATIBILITY, "the config is empty");
     }
-    var _ =
-        update(
-            (_, old) ->
-                new RegistrySettings(
-                    given.compatibility() != null ? given.compatibility() : old.compatibility(),
-                    given.normalize() != null ? given.normalize() : old.normalize(),
-                    old.mode()));
-    return ConfigJson.of("compatibility", given);
+    var _ = update((_, old) -> ConfigJson.update(old, given));
+    return confirmation;
   }
 
   Object deleteConfig() {
@@ -97,13 +98,25 @@ record SettingHandlers(RegistryCall request, String subject) {
                     && !each.live().isEmpty());
   }
 
+  /// With `recursive`, the global mode takes those of all subjects with it, one change for each.
   Object deleteMode() {
+    boolean isRecursive = request.flag("recursive");
     SchemaState before =
         update(
             (_, old) -> {
-              requireOwn(old.mode() != null, "mode");
+              requireOwn(old.mode() != null || isRecursive, "mode");
               return old.withMode(null);
             });
+    if (isRecursive && subject.equals(SubjectNames.GLOBAL)) {
+      before
+          .settings()
+          .forEach(
+              (name, settings) -> {
+                if (settings.mode() != null && !name.equals(SubjectNames.GLOBAL)) {
+                  var _ = new SettingHandlers(request, name).update((_, old) -> old.withMode(null));
+                }
+              });
+    }
     return Map.of("mode", before.mode(subject));
   }
 

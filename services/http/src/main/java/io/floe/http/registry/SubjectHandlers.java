@@ -1,6 +1,7 @@
 package io.floe.http.registry;
 
 import io.floe.http.rest.Problem;
+import io.floe.model.schema.RegistryMode;
 import io.floe.model.schema.SchemaLimits;
 import io.floe.model.schema.SchemaState;
 import io.floe.model.schema.Subject;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -83,10 +85,13 @@ final class SubjectHandlers {
 
   static Object versions(RegistryCall request) {
     Predicate<Boolean> selection = selection(request);
+    boolean negatesDeleted = request.flag("deletedAsNegative");
     return request.page(
         Versions.of(request.registry().latest(), request.subject(), selection.test(true)).stream()
             .filter(version -> selection.test(version.isDeleted()))
-            .map(Subject.Version::number));
+            .map(
+                version ->
+                    negatesDeleted && version.isDeleted() ? -version.number() : version.number()));
   }
 
   private static Registry.Found found(RegistryCall request) {
@@ -120,7 +125,13 @@ final class SubjectHandlers {
   }
 
   static Object register(RegistryCall request) {
-    return SchemaJson.of(request, request.registry().register(request.submission()));
+    Registry.Submission submission = request.submission();
+    UUID guid = submission.id() == 0 ? null : SchemaJson.guid(request.body());
+    Registry.Found found = request.registry().register(submission);
+    boolean isImport = guid != null && found.state().mode(found.subject()) == RegistryMode.IMPORT;
+    return SchemaJson.of(
+        request,
+        isImport ? request.registry().importGuid(found, Objects.requireNonNull(guid)) : found);
   }
 
   /// @param version 0 for those that a registration is checked against

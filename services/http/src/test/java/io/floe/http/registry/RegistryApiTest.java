@@ -10,10 +10,12 @@ import java.net.http.HttpRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -66,11 +68,14 @@ final class RegistryApiTest {
   @Test
   void registersReadsAndDeletesThroughAnyNode() {
     String text = "{`type`:`record`,`name`:`Life`,`fields`:[]}";
+    String guid = "a249af19-dded-4982-a415-fd9d8979823d";
     int id = register(one, "life%2F1", record("Life", ""));
     String version =
         "200 {'subject':'life/1','version':1,'id':"
             + id
-            + ",'schemaType':'AVRO','schema':'"
+            + ",'guid':'"
+            + guid
+            + "','schemaType':'AVRO','schema':'"
             + text
             + "'}";
 
@@ -79,7 +84,10 @@ final class RegistryApiTest {
     assertThat(call("POST //subjects/life%2F1?normalize=False&deleted=False", record("Life", " ")))
         .isEqualTo(version);
     assertThat(call("GET /schemas/ids/" + id))
-        .isEqualTo("200 {'schemaType':'AVRO','schema':'" + text + "'}");
+        .isEqualTo(call("GET /schemas/guids/" + guid))
+        .isEqualTo("200 {'guid':'" + guid + "','schemaType':'AVRO','schema':'" + text + "'}");
+    assertThat(call("GET /schemas/guids/" + guid + "/ids"))
+        .isEqualTo("200 [{'context':'.','id':" + id + "}]");
     assertThat(call("GET /schemas/ids/" + id + "?fetchMaxId=true")).contains("'maxId':");
     assertThat(call("GET /schemas/ids/" + id + "/schema"))
         .isEqualTo(call("GET /subjects/life%2F1/versions/1/schema"))
@@ -100,6 +108,8 @@ final class RegistryApiTest {
     assertThat(call("GET /subjects/life%2F1/versions/1")).startsWith("404 {'error_code':40402");
     assertThat(call("GET /subjects/life%2F1/versions/1?deleted=true")).contains("'deleted':true");
     assertThat(call("GET /subjects/life%2F1/versions?deletedOnly=true")).isEqualTo("200 [1]");
+    assertThat(call("GET /subjects/life%2F1/versions?deleted=true&deletedAsNegative=true"))
+        .isEqualTo("200 [-1,2]");
     assertThat(call("DELETE /subjects/life%2F1?permanent=true"))
         .startsWith("404 {'error_code':40405");
     assertThat(call("DELETE /subjects/life%2F1")).isEqualTo("200 [2]");
@@ -123,7 +133,8 @@ final class RegistryApiTest {
         .startsWith("409 {'error_code':40901")
         .contains("field Checked.a", "no default", "BACKWARD", "version 1");
     assertThat(call("POST /compatibility/subjects/checked/versions/1?verbose=true", next))
-        .contains("'is_compatible':false,'messages':['field Checked.a");
+        .contains(
+            "'is_compatible':false,'messages':['{errorType:`READER_FIELD_MISSING_DEFAULT_VALUE`, description:`field Checked.a");
     assertThat(call("POST /compatibility/subjects/checked/versions/2", next))
         .startsWith("404 {'error_code':40402");
     assertThat(call("GET /config/checked")).startsWith("404 {'error_code':40408");
@@ -134,7 +145,7 @@ final class RegistryApiTest {
             call(
                 "PUT /config/checked",
                 "{'compatibility':'forward','alias':null,'validateFields':false}"))
-        .isEqualTo("200 {'compatibility':'FORWARD'}");
+        .isEqualTo("200 {'compatibility':'FORWARD','validateFields':false}");
     assertThat(call("PUT /config/checked", "{'normalize':true}"))
         .isEqualTo("200 {'normalize':true}");
     assertThat(call("POST /compatibility/subjects/checked/versions", next))
@@ -142,6 +153,41 @@ final class RegistryApiTest {
     assertThat(call("DELETE /config/checked"))
         .isEqualTo("200 {'compatibilityLevel':'FORWARD','normalize':true}");
     assertThat(call("DELETE /config/checked")).startsWith("404 {'error_code':40401");
+  }
+
+  @Test
+  void appliesAndRemovesEachConfig() {
+    String invalid = record("shop-db.Value", "");
+    assertThat(call("PUT /config/lenient", "{'validateNewSchemas':false,'normalize':true}"))
+        .isEqualTo(call("GET /config/lenient"))
+        .isEqualTo("200 {'normalize':true,'validateNewSchemas':false}");
+    assertThat(call("POST /compatibility/subjects/lenient/versions", invalid)).startsWith("200");
+
+    assertThat(call("PUT /config/lenient", "{'validateNewSchemas':null}")).isEqualTo("200 {}");
+    assertThat(call("GET /config/lenient")).isEqualTo("200 {'normalize':true}");
+    assertThat(call("POST /compatibility/subjects/lenient/versions", invalid)).startsWith("422");
+  }
+
+  /// On a node of its own, because it changes what all subjects inherit.
+  @Test
+  void theDefaultContextHasTheGlobalSettings() {
+    try (TestCluster cluster = TestCluster.startAlone("")) {
+      Client node = cluster.client(1);
+      call(node, "PUT /config/:.:", "{'compatibility':'FULL'}");
+      call(node, "PUT /config/a", "{'normalize':true}");
+      assertThat(call(node, "GET /config", "")).isEqualTo("200 {'compatibilityLevel':'FULL'}");
+      for (String owner : List.of("a", "b", ":.:")) {
+        assertThat(call(node, "PUT /mode/" + owner, "{'mode':'READONLY'}")).startsWith("200");
+      }
+
+      call(node, "DELETE /mode/:.:", "");
+      assertThat(call(node, "GET /mode", "")).isEqualTo("200 {'mode':'READWRITE'}");
+      assertThat(call(node, "GET /mode/a", "")).isEqualTo("200 {'mode':'READONLY'}");
+      call(node, "DELETE /mode?recursive=true", "");
+      assertThat(List.of("a", "b"))
+          .allMatch(owner -> call(node, "GET /mode/" + owner, "").startsWith("404"));
+      assertThat(call(node, "GET /config/a", "")).isEqualTo("200 {'normalize':true}");
+    }
   }
 
   @Test
@@ -155,6 +201,13 @@ final class RegistryApiTest {
         .isEqualTo("200 {'mode':'IMPORT'}");
     assertThat(call("POST /subjects/modes/versions", "{'schema':'`long`','id':50000,'version':9}"))
         .contains("'version':9,'id':50000");
+    String guid = "'guid':'" + new UUID(1, 2) + "'";
+    assertThat(
+            call(
+                "POST /subjects/modes/versions",
+                "{'schema':'`long`','id':50000,'version':9," + guid + "}"))
+        .contains(guid);
+    assertThat(call("GET /schemas/guids/" + new UUID(1, 2))).contains("'schema':'`long`'");
     assertThat(call("DELETE /mode/modes")).isEqualTo("200 {'mode':'IMPORT'}");
   }
 
@@ -229,6 +282,17 @@ final class RegistryApiTest {
       POST /subjects/nulls/versions          | {'schema':'`int`','id':-1,'references':null,'metadata':{},'ruleSet':null} | 200 {'subject':'nulls'
       PUT /config/bad                        | {'compatibility':'SIDEWAYS'}                           | 422 {'error_code':42203,
       PUT /config/bad                        | {'alias':'other'}                                      | 422 {'error_code':42205,
+      PUT /config/bad                        | {'compatibility':'NONE','normalise':false}             | 422 {'error_code':42205,
+      PUT /config/bad                        | {'compatibility':'NONE','validateFields':true}         | 422 {'error_code':42205,
+      PUT /config/bad                        | {'compatibility':'NONE','compatibilityPolicy':'LENIENT'} | 422 {'error_code':42205,
+      PUT /config/bad                        | {'compatibility':'NONE','compatibilityLevel':'FULL'}   | 422 {'error_code':42203,
+      PUT /config/bad                        | {}                                                     | 422 {'error_code':42203,
+      GET /config/:.:                        |                                                        | 200 {'compatibilityLevel':'BACKWARD'}
+      GET /mode/%3A.%3A                      |                                                        | 200 {'mode':'READWRITE'}
+      GET /config/:.other:                   |                                                        | 422 {'error_code':42208,
+      DELETE /mode/none?recursive=true       |                                                        | 200 {'mode':'READWRITE'}
+      GET /schemas/guids/1-2-3-4-5           |                                                        | 404 {'error_code':40403,
+      GET /schemas/guids/00000000-0000-0000-0000-000000000001/ids |                                   | 404 {'error_code':40403,
       PUT /mode/bad                          | {'mode':'X'}                                           | 422 {'error_code':42204,
       """)
   void answersWithConfluentsCodes(String request, String body, String response) {
@@ -311,6 +375,28 @@ final class RegistryApiTest {
         .contains("\"json\":\"{\\\"n\\\"\",\"truncated\":true");
   }
 
+  @Test
+  void decodesRecordsWhoseHeadersHaveAGuid() {
+    int id = register(one, "headed-value", record("Headed", "{`name`:`n`,`type`:`long`}"));
+    String guid = one.get("/registry/schemas/ids/" + id).json(200).get("guid").asText();
+    String header = "{'key':'__%s_schema_id','valueEncoding':'base64','value':'%s'}";
+    String named =
+        Base64.getEncoder().encodeToString(HexFormat.of().parseHex("01" + guid.replace("-", "")));
+    one.send("POST", "/v1/topics", "{\"name\": \"headed\"}").json(201);
+    String records =
+        "{'records':[{'key':'B','value':'D','headers':[%s,%s,%s]}]}"
+            .formatted(
+                header.formatted("value", "AAAA"),
+                header.formatted("value", named),
+                header.formatted("key", named));
+    one.send("POST", "/v1/topics/headed/records", records.replace('\'', '"')).json(200);
+
+    JsonNode item = one.get("/v1/topics/headed/records?decode").json(200).at("/items/0");
+    assertThat(item.at("/decodedKey/json").asText()).isEqualTo("{\"n\":33}");
+    assertThat(item.at("/decodedValue/json").asText()).isEqualTo("{\"n\":34}");
+    assertThat(item.at("/decodedValue/schemaId").asInt()).isEqualTo(id);
+  }
+
   private static byte[] value(int id, int... payload) {
     ByteBuffer bytes = ByteBuffer.allocate(5 + payload.length).put((byte) 0).putInt(id);
     IntStream.of(payload).forEach(each -> bytes.put((byte) each));
@@ -344,6 +430,9 @@ final class RegistryApiTest {
       assertThat(call(cluster.client(1), "POST /subjects/a/versions", record("A", "")))
           .startsWith("422")
           .contains("floe cluster upgrade finalize");
+      assertThat(call(cluster.client(1), "PUT /config", "{'validateNewSchemas':false}"))
+          .startsWith("422")
+          .contains("validateNewSchemas needs feature level 11");
     }
   }
 }

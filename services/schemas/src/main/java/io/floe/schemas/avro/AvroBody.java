@@ -2,8 +2,11 @@ package io.floe.schemas.avro;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.floe.model.schema.SchemaRefusal;
+import io.floe.schemas.format.Incompatibility;
 import io.floe.schemas.format.JsonText;
 import io.floe.schemas.format.Messages;
+import io.floe.schemas.format.Progress;
 import io.floe.schemas.format.SchemaBody;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -105,6 +108,16 @@ public final class AvroBody implements SchemaBody {
   }
 
   @Override
+  public String shape(boolean isNormalized) {
+    try {
+      return JsonText.sorted(JsonText.parseSchema(resolved())).toString();
+    } catch (SchemaRefusal _) {
+      // With its references written out, it is nested more deeply than a client may send.
+      return normalizedText();
+    }
+  }
+
+  @Override
   public String normalizedText() {
     return JsonText.sorted(JsonText.parseSchema(text)).toString();
   }
@@ -119,8 +132,28 @@ public final class AvroBody implements SchemaBody {
   }
 
   @Override
-  public List<String> problemsReading(SchemaBody writer) {
-    return AvroCompatibility.problems(schema, ((AvroBody) writer).schema);
+  public void validateLeniently() {
+    for (Schema type : types.values()) {
+      requireName(type.getName());
+      if (type.getType() == Schema.Type.RECORD) {
+        type.getFields().forEach(field -> requireName(field.name()));
+      } else if (type.getType() == Schema.Type.ENUM) {
+        type.getEnumSymbols().forEach(AvroBody::requireName);
+      }
+    }
+  }
+
+  /// Confluent's Java client reads any namespace and default, but refuses other invalid names.
+  private static void requireName(String name) {
+    NameValidator.Result result = NameValidator.UTF_VALIDATOR.validate(name);
+    if (!result.isOK()) {
+      throw Messages.invalid(result.getErrors());
+    }
+  }
+
+  @Override
+  public List<Incompatibility> problemsReading(SchemaBody writer, Progress progress) {
+    return AvroCompatibility.problems(schema, ((AvroBody) writer).schema, progress);
   }
 
   @Override

@@ -16,6 +16,14 @@ public interface SchemaBody {
   /// Equal for equal schemas. Stored fingerprints are made of it, so it must never change.
   String identity();
 
+  /// Equal for the spellings that a subject takes for one version, apart from [#messageIndexes]. It
+  /// is never stored.
+  String shape(boolean isNormalized);
+
+  default MessageIndexes messageIndexes() {
+    return MessageIndexes.NONE;
+  }
+
   /// The text with everything in order whose order has no meaning.
   String normalizedText();
 
@@ -24,8 +32,13 @@ public interface SchemaBody {
   /// Errors: `SchemaRefusal`.
   void validate();
 
+  /// Makes the part of those checks that `validateNewSchemas=false` does not turn off.
+  default void validateLeniently() {}
+
   /// Why this schema cannot read every value of a writer of the same format; empty if it can.
-  List<String> problemsReading(SchemaBody writer);
+  ///
+  /// Errors: [InvalidValue] if that cannot be decided.
+  List<Incompatibility> problemsReading(SchemaBody writer, Progress progress);
 
   /// Writes the bytes that follow a record's schema id as one JSON value.
   ///

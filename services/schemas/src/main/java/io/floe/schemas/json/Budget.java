@@ -2,6 +2,7 @@ package io.floe.schemas.json;
 
 import io.floe.schemas.format.InvalidValue;
 import io.floe.schemas.format.Messages;
+import io.floe.schemas.format.Progress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -15,15 +16,22 @@ final class Budget {
   private static final int CHARS_PER_STEP = 50;
 
   private final Map<String, Pattern> patterns = new HashMap<>();
+  private final Progress progress;
   private long stepsLeft;
   private int chars;
 
   Budget(long steps) {
+    this(steps, new Progress(() -> false));
+  }
+
+  Budget(long steps, Progress progress) {
+    this.progress = progress;
     this.stepsLeft = steps;
   }
 
   /// Errors: [InvalidValue] when the budget is used up.
   void step(int depth) {
+    progress.step();
     if (--stepsLeft < 0 || depth > DEPTH_MAX) {
       throw new InvalidValue("the schema is too complex to evaluate");
     }

@@ -1,9 +1,14 @@
 package io.floe.schemas.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.floe.schemas.format.Incompatibility;
 import io.floe.schemas.format.InvalidValue;
 import io.floe.schemas.format.Messages;
+import io.floe.schemas.format.Progress;
 import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -20,35 +25,48 @@ import org.jspecify.annotations.Nullable;
 final class JsonCompatibility {
   private static final long STEPS_MAX = 2_000_000;
 
-  /// How deep it looks for a property that tells two objects apart.
-  private static final int DISCRIMINATOR_DEPTH = 2;
+  /// Each case of a union can repeat a problem, and unions multiply their cases.
+  private static final int PROBLEMS_MAX = 100;
 
   private record Pair(Place reader, Values writer) {}
 
-  private final Budget budget = new Budget(STEPS_MAX);
-  private final Sameness sameness = new Sameness(budget);
+  /// Some values of a reader's branch, and a `oneOf` of the writer.
+  private record Overlap(Values values, Values.Union union) {}
+
+  private final Budget budget;
+  private final Sameness sameness;
   private final JsonValidator validator = new JsonValidator();
+  private final Disjointness disjointness;
   private final SequencedSet<Pair> assumed = new LinkedHashSet<>();
-  private final List<String> problems = new ArrayList<>();
+  private final Set<Pair> refuted = new HashSet<>();
+  private final Map<Place, Values> branchValues = new HashMap<>();
+
+  /// The branches of the union that have not been seen to refuse one of the values.
+  private final Map<Overlap, List<Place>> covering = new HashMap<>();
+
+  private final List<Incompatibility> problems = new ArrayList<>();
+  private int problemsMax = PROBLEMS_MAX;
   private int depth;
 
-  private JsonCompatibility() {}
+  private JsonCompatibility(Progress progress) {
+    budget = new Budget(STEPS_MAX, progress);
+    sameness = new Sameness(budget);
+    disjointness = new Disjointness(budget, validator);
+  }
 
-  static List<String> problems(Place reader, Place writer) {
-    JsonCompatibility check = new JsonCompatibility();
-    try {
-      check.compare(reader, Values.of(List.of(writer)), "");
-    } catch (InvalidValue e) {
-      return List.of("the schemas cannot be compared: " + e.reason());
-    }
+  /// Errors: [InvalidValue] if it takes too many steps.
+  static List<Incompatibility> problems(Place reader, Place writer, Progress progress) {
+    JsonCompatibility check = new JsonCompatibility(progress);
+    check.compare(reader, Values.of(List.of(writer)), "");
     return check.problems.stream().distinct().toList();
   }
 
   private void compare(Place reader, Values writer, String path) {
-    for (int size = writer.schemas().size() + writer.excluded().size(); size >= 0; size--) {
+    for (int size = writer.schemas().size(); size >= 0; size--) {
       budget.step(depth);
     }
-    if (writer.types().isEmpty()
+    if (problems.size() >= problemsMax
+        || writer.types().isEmpty()
         || (reader.keywords().isEmpty() && !reader.isFalse())
         || writer.schemas().stream().anyMatch(each -> sameness.isSame(reader, each))
         || !assumed.add(new Pair(reader, writer))) {
@@ -57,34 +75,44 @@ final class JsonCompatibility {
     depth++;
     List<JsonNode> candidates = writer.candidates();
     Values.Union union = writer.undecided();
+    boolean isUnion = reader.has("anyOf") || reader.has("oneOf");
     if (candidates != null) {
-      candidates.stream()
-          .filter(value -> accepts(writer, value))
-          .forEach(value -> compare(reader, value, path));
+      candidates.forEach(value -> compareValue(reader, writer, value, path));
     } else if (reader.isFalse()) {
-      report(path, "the writer allows it, but the reader does not");
+      report(ErrorTypes.ofRemoval(path), path, "the writer allows it, but the reader does not");
+    } else if (reader.isReference()) {
+      compare(reader.target(), writer, path);
     } else if (union != null) {
-      union.branches().forEach(branch -> compare(reader, writer.choosing(union, branch), path));
-    } else if (writer.types().size() > 1 && (reader.has("anyOf") || reader.has("oneOf"))) {
-      writer.types().forEach(type -> compare(reader, writer.only(type), path));
+      // What holds for the writer as a whole need not be shown for each combination of branches.
+      if (isUnion || !passes(() -> compareKeywords(reader, writer, ""))) {
+        union.branches().forEach(branch -> compare(reader, writer.choosing(union, branch), path));
+      }
+    } else if (writer.types().size() > 1 && isUnion) {
+      writer.types().forEach(type -> compare(reader, writer.only(EnumSet.of(type)), path));
     } else {
-      reader.keywords().forEach(keyword -> compare(keyword.name(), reader, writer, path));
-      compareItems(reader, writer, path);
+      compareKeywords(reader, writer, path);
     }
     depth--;
   }
 
-  private void compare(Place reader, JsonNode value, String path) {
-    String problem = validator.problem(reader, value, budget);
-    if (problem != null) {
-      report(
-          path, "the reader refuses the writer's value " + Messages.brief(value) + ": " + problem);
+  private void compareKeywords(Place reader, Values writer, String path) {
+    for (Keyword keyword : reader.keywords()) {
+      if (problems.size() < problemsMax) {
+        compare(keyword.name(), reader, writer, path);
+      }
     }
+    compareItems(reader, writer, path);
   }
 
-  private boolean accepts(Values values, JsonNode value) {
-    return values.schemas().stream()
-        .allMatch(schema -> validator.problem(schema, value, budget) == null);
+  private void compareValue(Place reader, Values writer, JsonNode value, String path) {
+    String problem =
+        problems.size() < problemsMax ? validator.problem(reader, value, budget) : null;
+    if (problem != null && disjointness.accepts(writer, value)) {
+      report(
+          ErrorTypes.ofValue(reader, path),
+          path,
+          "the reader refuses the writer's value " + Messages.brief(value) + ": " + problem);
+    }
   }
 
   private void compare(String keyword, Place reader, Values writer, String path) {
@@ -94,7 +122,8 @@ final class JsonCompatibility {
       case "anyOf", "oneOf" -> compareUnion(keyword, reader, writer, path);
       case "type" -> compareTypes(reader, writer, path);
       case "enum", "const" ->
-          report(path, "the reader allows only the values of its '" + keyword + "'");
+          report(
+              "TYPE_NARROWED", path, "the reader allows only the values of its '" + keyword + "'");
       case "minimum",
           "maximum",
           "exclusiveMinimum",
@@ -108,6 +137,7 @@ final class JsonCompatibility {
           "maxProperties" -> {
         if (!JsonBounds.holds(keyword, reader, writer)) {
           report(
+              ErrorTypes.ofKeyword(keyword, writer),
               path,
               "the reader's '%s' of %s is stricter than the writer"
                   .formatted(keyword, Messages.brief(reader.get(keyword))));
@@ -138,7 +168,11 @@ final class JsonCompatibility {
       case "if", "then", "else" ->
           requireUnchanged(List.of("if", "then", "else"), null, reader, writer, path);
       case "not" -> requireUnchanged(List.of(keyword), null, reader, writer, path);
-      default -> report(path, "the effect of a change beside '" + keyword + "' cannot be judged");
+      default ->
+          report(
+              ErrorTypes.ofKeyword(keyword, writer),
+              path,
+              "the effect of a change beside '" + keyword + "' cannot be judged");
     }
   }
 
@@ -147,6 +181,7 @@ final class JsonCompatibility {
       List<String> keywords, @Nullable JsonType type, Place reader, Values writer, String path) {
     if ((type == null || writer.types().contains(type)) && !isUnchanged(keywords, reader, writer)) {
       report(
+          ErrorTypes.ofKeyword(keywords.getFirst(), writer),
           path,
           "the reader adds or changes '"
               + keywords.getFirst()
@@ -167,6 +202,7 @@ final class JsonCompatibility {
             .toList();
     if (!others.isEmpty()) {
       report(
+          others.size() < writer.types().size() ? "TYPE_NARROWED" : "TYPE_CHANGED",
           path,
           "the writer allows %s, but the reader's 'type' is %s"
               .formatted(String.join(", ", others), Messages.brief(reader.get("type"))));
@@ -182,50 +218,84 @@ final class JsonCompatibility {
     if (possible.size() == 1) {
       compare(possible.getFirst(), writer, path);
     } else if (keyword.equals("oneOf") && !possible.isEmpty()) {
-      report(path, "a value of the writer may match several branches of the reader's 'oneOf'");
-    } else if (possible.stream().noneMatch(branch -> fits(branch, writer))) {
-      report(path, "no branch of the reader's '" + keyword + "' accepts all values of the writer");
+      report(
+          "COMBINED_TYPE_SUBSCHEMAS_CHANGED",
+          path,
+          "a value of the writer may match several branches of the reader's 'oneOf'");
+    } else if (possible.stream().noneMatch(branch -> fits(branch, writer))
+        && !isImpossible(writer)) {
+      report(
+          "SUM_TYPE_NARROWED",
+          path,
+          "no branch of the reader's '" + keyword + "' accepts all values of the writer");
     }
   }
 
+  /// Whether each value of this case also matches another branch of its `oneOf`, as a string does
+  /// if the branches describe only properties.
+  private boolean isImpossible(Values writer) {
+    return writer.chosen().entrySet().stream()
+        .filter(choice -> choice.getKey().keyword().equals("oneOf"))
+        .anyMatch(
+            choice ->
+                choice.getKey().branches().stream()
+                    .anyMatch(other -> !other.equals(choice.getValue()) && fits(other, writer)));
+  }
+
+  /// Whether no value of the writer matches a branch of the reader.
   private boolean isRuledOut(Place branch, Values writer) {
-    Values values = Values.of(List.of(branch));
-    return areDisjoint(values, writer, DISCRIMINATOR_DEPTH)
-        || writer.excluded().stream().anyMatch(other -> sameness.isSame(other, branch))
-        || writer.excluded().stream().anyMatch(other -> fits(other, values));
-  }
-
-  private boolean areDisjoint(Values one, Values other, int depthLeft) {
-    budget.step(depth);
-    List<JsonType> common = one.types().stream().filter(other.types()::contains).toList();
-    List<JsonNode> candidates = one.candidates() != null ? one.candidates() : other.candidates();
-    if (common.isEmpty()
-        || (candidates != null
-            && candidates.stream()
-                .noneMatch(value -> accepts(one, value) && accepts(other, value)))) {
-      return true;
-    }
-    return depthLeft > 0
-        && common.equals(List.of(JsonType.OBJECT))
-        && Stream.concat(one.required().stream(), other.required().stream())
-            .distinct()
+    Values values =
+        branchValues.computeIfAbsent(branch, _ -> Values.of(List.of(branch))).only(writer.types());
+    return disjointness.areDisjoint(values, writer)
+        || writer.chosen().entrySet().stream()
+            .filter(choice -> choice.getKey().keyword().equals("oneOf"))
             .anyMatch(
-                name ->
-                    areDisjoint(
-                        one.property(name, budget), other.property(name, budget), depthLeft - 1));
+                choice ->
+                    isCovered(branch, new Overlap(values, choice.getKey()), choice.getValue()));
   }
 
-  /// Compares without reporting. What was assumed on the way to a failure is not true.
+  /// Whether a branch of the writer's `oneOf`, other than the chosen one, accepts all the values.
+  /// Only refusals are remembered, because a success may rest on assumptions.
+  private boolean isCovered(Place branch, Overlap overlap, Place chosen) {
+    List<Place> others =
+        covering.computeIfAbsent(overlap, _ -> new ArrayList<>(overlap.union().branches()));
+    for (Place other : List.copyOf(others)) {
+      if (!other.equals(chosen)) {
+        if (sameness.isSame(other, branch) || fits(other, overlap.values())) {
+          return true;
+        }
+        others.remove(other);
+      }
+    }
+    return false;
+  }
+
+  /// Compares without reporting.
   private boolean fits(Place reader, Values writer) {
-    int problemCount = problems.size();
-    int assumedCount = assumed.size();
-    compare(reader, writer, "");
-    boolean fits = problems.size() == problemCount;
-    problems.subList(problemCount, problems.size()).clear();
-    while (!fits && assumed.size() > assumedCount) {
-      assumed.removeLast();
+    Pair pair = new Pair(reader, writer);
+    budget.step(depth);
+    boolean fits = !refuted.contains(pair) && passes(() -> compare(reader, writer, ""));
+    if (!fits) {
+      refuted.add(pair);
     }
     return fits;
+  }
+
+  /// Runs a comparison up to its first problem, which is not reported. What was assumed on the way
+  /// to a failure is not true.
+  private boolean passes(Runnable comparison) {
+    int problemCount = problems.size();
+    int assumedCount = assumed.size();
+    int outerMax = problemsMax;
+    problemsMax = problemCount + 1;
+    comparison.run();
+    problemsMax = outerMax;
+    boolean passes = problems.size() == problemCount;
+    problems.subList(problemCount, problems.size()).clear();
+    while (!passes && assumed.size() > assumedCount) {
+      assumed.removeLast();
+    }
+    return passes;
   }
 
   private void compareObjects(String keyword, Place reader, Values writer, String path) {
@@ -239,6 +309,7 @@ final class JsonCompatibility {
             .forEach(
                 name ->
                     report(
+                        "REQUIRED_ATTRIBUTE_ADDED",
                         within(path, name.asText()),
                         "the reader requires it, but the writer may leave it out"));
       }
@@ -259,6 +330,7 @@ final class JsonCompatibility {
       compare(reader, writer, path);
     } else if (!fits(reader, writer)) {
       report(
+          "PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL",
           path,
           "the reader restricts it, but the writer allows any value there (a typed property can be added only to an"
               + " object with \"additionalProperties\": false)");
@@ -281,6 +353,7 @@ final class JsonCompatibility {
                         : fitsUnnamed(reader, each, Set.of()));
     if (!isCovered) {
       report(
+          "ADDITIONAL_PROPERTIES_NARROWED",
           path,
           "the reader's 'patternProperties' restricts "
               + Messages.brief(pattern)
@@ -301,6 +374,7 @@ final class JsonCompatibility {
     if (!fits(reader, Values.of(List.of()))
         && writer.schemas().stream().noneMatch(each -> fitsUnnamed(reader, each, ownPatterns))) {
       report(
+          reader.isFalse() ? "ADDITIONAL_PROPERTIES_REMOVED" : "ADDITIONAL_PROPERTIES_NARROWED",
           path,
           "the writer allows other properties, which the reader's 'additionalProperties' refuses");
     }
@@ -353,8 +427,10 @@ final class JsonCompatibility {
     return Messages.shorten((path.isEmpty() ? "" : path + ".") + Messages.brief(name));
   }
 
-  private void report(String path, String problem) {
+  private void report(String type, String path, String problem) {
     budget.step(depth);
-    problems.add((path.isEmpty() ? "the document" : "field " + path) + ": " + problem);
+    problems.add(
+        new Incompatibility(
+            type, (path.isEmpty() ? "the document" : "field " + path) + ": " + problem));
   }
 }

@@ -2,9 +2,11 @@ package io.floe.schemas.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.floe.schemas.format.Incompatibility;
 import io.floe.schemas.format.InvalidValue;
 import io.floe.schemas.format.JsonText;
 import io.floe.schemas.format.Messages;
+import io.floe.schemas.format.Progress;
 import io.floe.schemas.format.SchemaBody;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -50,6 +52,11 @@ public final class JsonSchemaBody implements SchemaBody {
   }
 
   @Override
+  public String shape(boolean isNormalized) {
+    return isNormalized ? normalizedText() : text;
+  }
+
+  @Override
   public String normalizedText() {
     return JsonText.sorted(document.root().node()).toString();
   }
@@ -63,8 +70,9 @@ public final class JsonSchemaBody implements SchemaBody {
   }
 
   @Override
-  public List<String> problemsReading(SchemaBody writer) {
-    return JsonCompatibility.problems(document.root(), ((JsonSchemaBody) writer).document.root());
+  public List<Incompatibility> problemsReading(SchemaBody writer, Progress progress) {
+    return JsonCompatibility.problems(
+        document.root(), ((JsonSchemaBody) writer).document.root(), progress);
   }
 
   /// Does not validate, because a record that breaks its schema is still worth reading.

@@ -94,6 +94,11 @@ final class Place {
     return children;
   }
 
+  /// Whether it says nothing but `$ref`.
+  boolean isReference() {
+    return has("$ref") && keywords().size() == 1;
+  }
+
   /// What its `$ref` names. Errors: `SchemaRefusal`.
   Place target() {
     return document.resolve(base, get("$ref").asText());

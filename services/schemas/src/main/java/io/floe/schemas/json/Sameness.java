@@ -15,6 +15,7 @@ final class Sameness {
   private record Pair(Place one, Place other) {}
 
   private final Set<Pair> knownSame = new HashSet<>();
+  private final Set<Pair> knownDifferent = new HashSet<>();
   private final Budget budget;
 
   Sameness(Budget budget) {
@@ -22,7 +23,12 @@ final class Sameness {
   }
 
   boolean isSame(Place one, Place other) {
-    return areSame(new ArrayDeque<>(List.of(new Pair(one, other))));
+    Pair pair = new Pair(one, other);
+    boolean isSame = areSame(new ArrayDeque<>(List.of(pair)));
+    if (!isSame) {
+      knownDifferent.add(pair);
+    }
+    return isSame;
   }
 
   /// Whether the schemas agree in some keywords, including in which of them they lack.
@@ -36,7 +42,10 @@ final class Sameness {
     while (!due.isEmpty()) {
       Pair pair = due.removeFirst();
       budget.step(0);
-      if (!knownSame.contains(pair) && seen.add(pair) && !agree(pair.one(), pair.other(), due)) {
+      if (knownDifferent.contains(pair)
+          || (!knownSame.contains(pair)
+              && seen.add(pair)
+              && !agree(pair.one(), pair.other(), due))) {
         return false;
       }
     }

@@ -7,9 +7,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumSet;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 /// The values that satisfy all of some schemas. What it says of them is true of every such value;
 /// keywords that it does not understand only make the real set smaller.
 ///
-/// @param schemas with their `$ref` and `allOf` expanded
-/// @param excluded schemas that none of the values satisfies: the other branches of a `oneOf`
-/// @param decided the unions of which one branch is among `schemas`
-record Values(Set<Place> schemas, Set<JsonType> types, Set<Place> excluded, Set<Union> decided) {
-  private static final Values ALL =
-      new Values(Set.of(), EnumSet.allOf(JsonType.class), Set.of(), Set.of());
+/// @param schemas with their `$ref` and `allOf` expanded. A mere `$ref` is left out, so that all
+///   references to one schema have equal values.
+/// @param chosen for some unions, the branch that is among `schemas`. No value satisfies another
+///   branch of such a `oneOf`.
+record Values(Set<Place> schemas, Set<JsonType> types, Map<Union, Place> chosen) {
+  private static final Values ALL = new Values(Set.of(), EnumSet.allOf(JsonType.class), Map.of());
 
   /// An `anyOf` or a `oneOf`.
   record Union(Place owner, String keyword) {
@@ -50,11 +51,15 @@ record Values(Set<Place> schemas, Set<JsonType> types, Set<Place> excluded, Set<
         }
       }
     }
-    return new Values(all, common, excluded, decided);
+    all.removeIf(Place::isReference);
+    return new Values(all, common, chosen);
   }
 
-  Values only(JsonType type) {
-    return new Values(schemas, EnumSet.of(type), excluded, decided);
+  Values only(Set<JsonType> allowed) {
+    Set<JsonType> common = EnumSet.allOf(JsonType.class);
+    common.retainAll(types);
+    common.retainAll(allowed);
+    return new Values(schemas, common, chosen);
   }
 
   /// A union whose branches have not been looked at one by one, or null.
@@ -65,19 +70,15 @@ record Values(Set<Place> schemas, Set<JsonType> types, Set<Place> excluded, Set<
                 Stream.of("anyOf", "oneOf")
                     .filter(schema::has)
                     .map(name -> new Union(schema, name)))
-        .filter(union -> !decided.contains(union))
+        .filter(union -> !chosen.containsKey(union))
         .findFirst()
         .orElse(null);
   }
 
   Values choosing(Union union, Place branch) {
-    Set<Place> others = new LinkedHashSet<>(excluded);
-    if (union.keyword().equals("oneOf")) {
-      union.branches().stream().filter(other -> !other.equals(branch)).forEach(others::add);
-    }
-    Set<Union> unions = new HashSet<>(decided);
-    unions.add(union);
-    return new Values(schemas, types, others, unions).and(List.of(branch));
+    Map<Union, Place> choices = new LinkedHashMap<>(chosen);
+    choices.put(union, branch);
+    return new Values(schemas, types, choices).and(List.of(branch));
   }
 
   /// A list that has all the values, and perhaps others; null if there is none.

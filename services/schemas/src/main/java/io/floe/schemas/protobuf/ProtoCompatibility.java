@@ -4,6 +4,8 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
+import io.floe.schemas.format.Incompatibility;
+import io.floe.schemas.format.Progress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -20,13 +22,14 @@ import java.util.Set;
 final class ProtoCompatibility {
   private record Pair(Descriptor reader, Descriptor writer) {}
 
-  private final List<String> problems = new ArrayList<>();
+  private final List<Incompatibility> problems = new ArrayList<>();
   private final Set<Pair> seen = new HashSet<>();
   private final Deque<Pair> due = new ArrayDeque<>();
 
   private ProtoCompatibility() {}
 
-  static List<String> problems(FileDescriptor reader, FileDescriptor writer) {
+  static List<Incompatibility> problems(
+      FileDescriptor reader, FileDescriptor writer, Progress progress) {
     ProtoCompatibility check = new ProtoCompatibility();
     Map<String, Descriptor> known = new HashMap<>();
     for (FileDescriptor file : ProtoImports.closure(reader).reversed()) {
@@ -38,12 +41,15 @@ final class ProtoCompatibility {
         continue;
       }
       if (read == null) {
-        check.problems.add("message " + written.getFullName() + ": the reader lacks it");
+        check.problems.add(
+            new Incompatibility(
+                "MESSAGE_REMOVED", "message " + written.getFullName() + ": the reader lacks it"));
       } else {
         check.compareLater(read, written);
       }
     }
     while (!check.due.isEmpty()) {
+      progress.step();
       Pair next = check.due.removeFirst();
       check.compare(next.reader(), next.writer());
     }
@@ -62,7 +68,7 @@ final class ProtoCompatibility {
       if (written != null) {
         compare(read, written);
       } else if (read.isRequired()) {
-        report(read, "the reader requires it, but the writer lacks it");
+        report("REQUIRED_FIELD_ADDED", read, "the reader requires it, but the writer lacks it");
       }
     }
     Map<String, OneofDescriptor> oneofs = new HashMap<>();
@@ -74,7 +80,8 @@ final class ProtoCompatibility {
           written == null ? List.<FieldDescriptor>of() : written.getFields()) {
         FieldDescriptor read = reader.findFieldByNumber(field.getNumber());
         if (read == null || !oneof.equals(read.getRealContainingOneof())) {
-          report(field, "the reader's oneof " + oneof.getName() + " lacks it");
+          report(
+              "ONEOF_FIELD_REMOVED", field, "the reader's oneof " + oneof.getName() + " lacks it");
         }
       }
     }
@@ -91,6 +98,7 @@ final class ProtoCompatibility {
       OneofDescriptor own = other.getRealContainingOneof();
       if (own == null || !own.equals(written.getFirst().getRealContainingOneof())) {
         report(
+            "MULTIPLE_FIELDS_MOVED_TO_ONEOF",
             other,
             "the writer can set it together with %s, but the reader has both in oneof %s"
                 .formatted(written.getFirst().getName(), oneof.getName()));
@@ -101,12 +109,16 @@ final class ProtoCompatibility {
   private void compare(FieldDescriptor read, FieldDescriptor written) {
     if (!label(read).equals(label(written))) {
       report(
+          read.isRequired()
+              ? "REQUIRED_FIELD_ADDED"
+              : written.isRequired() ? "REQUIRED_FIELD_REMOVED" : "FIELD_NUMERIC_LABEL_CHANGED",
           read,
           "it is %s for the writer, but %s for the reader".formatted(label(written), label(read)));
     } else if (!encoding(read).equals(encoding(written))
         || (read.getType() == FieldDescriptor.Type.STRING
             && written.getType() == FieldDescriptor.Type.BYTES)) {
       report(
+          typeChange(read, written),
           read,
           "the writer's %s cannot be read as %s".formatted(typeName(written), typeName(read)));
     } else if (read.getType() == FieldDescriptor.Type.MESSAGE) {
@@ -114,8 +126,19 @@ final class ProtoCompatibility {
     } else if (read.isRequired()
         && read.getType() == FieldDescriptor.Type.ENUM
         && !knowsEveryValue(read, written)) {
-      report(read, "the reader requires it, but its enum lacks values of the writer");
+      report(
+          "ENUM_CONST_REMOVED",
+          read,
+          "the reader requires it, but its enum lacks values of the writer");
     }
+  }
+
+  private static String typeChange(FieldDescriptor read, FieldDescriptor written) {
+    boolean isMessage = read.getType() == FieldDescriptor.Type.MESSAGE;
+    if (isMessage != (written.getType() == FieldDescriptor.Type.MESSAGE)) {
+      return "FIELD_KIND_CHANGED";
+    }
+    return isMessage ? "FIELD_NAMED_TYPE_CHANGED" : "FIELD_SCALAR_KIND_CHANGED";
   }
 
   private static boolean knowsEveryValue(FieldDescriptor read, FieldDescriptor written) {
@@ -145,8 +168,10 @@ final class ProtoCompatibility {
     return field.isMapField() ? "map" : ProtoPrinter.typeName(field).replaceFirst("^\\.", "");
   }
 
-  private void report(FieldDescriptor field, String problem) {
+  private void report(String type, FieldDescriptor field, String problem) {
     problems.add(
-        "field %s (number %d): %s".formatted(field.getFullName(), field.getNumber(), problem));
+        new Incompatibility(
+            type,
+            "field %s (number %d): %s".formatted(field.getFullName(), field.getNumber(), problem)));
   }
 }

@@ -32,10 +32,12 @@ import io.floe.schemas.format.Messages;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -49,7 +51,9 @@ import kotlin.ranges.IntRange;
 /// them in full, as clients expect.
 final class ProtoCompiler {
   /// @param unresolvedOptions those whose definition the file does not import
-  record Compiled(FileDescriptor file, List<String> unresolvedOptions) {}
+  /// @param impliedEntries the full names of the map entries that the text does not declare
+  record Compiled(
+      FileDescriptor file, List<String> unresolvedOptions, Set<String> impliedEntries) {}
 
   private static final int NUMBER_MAX = (1 << 29) - 1;
   private static final Pattern MAP = Pattern.compile("map<([^,]+), (.+)>");
@@ -69,6 +73,7 @@ final class ProtoCompiler {
 
   private final FileDescriptorProto.Builder file = FileDescriptorProto.newBuilder();
   private final ProtoOptions options = new ProtoOptions();
+  private final Set<String> impliedEntries = new HashSet<>();
   private final boolean isProto3;
 
   /// A part of a message. Their order in the text decides the indexes of fields and nested types.
@@ -86,7 +91,8 @@ final class ProtoCompiler {
     FileDescriptor draft = imports.link(compiler.file.setName(name).build());
     compiler.qualify(draft);
     List<String> unresolved = compiler.options.interpret(draft);
-    return new Compiled(imports.link(compiler.file.build()), unresolved);
+    return new Compiled(
+        imports.link(compiler.file.build()), unresolved, Set.copyOf(compiler.impliedEntries));
   }
 
   private void addFile(ProtoFileElement source) {
@@ -191,6 +197,8 @@ final class ProtoCompiler {
       DescriptorProto.Builder entry =
           message.addNestedTypeBuilder().setName(camelCase("_" + source.getName()) + "Entry");
       entry.getOptionsBuilder().setMapEntry(true);
+      impliedEntries.add(
+          (scope.startsWith(".") ? scope.substring(1) : scope) + "." + entry.getName());
       define(entry.addFieldBuilder(), "key", 1, map.group(1));
       define(entry.addFieldBuilder(), "value", 2, map.group(2));
       field.setLabel(FieldDescriptorProto.Label.LABEL_REPEATED).setTypeName(entry.getName());

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -36,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// Nothing else is ever opened.
 final class ProtoImports {
   private static final Pattern BUNDLED =
-      Pattern.compile("google/type/[a-z_]+\\.proto|confluent/(meta|type/decimal)\\.proto");
+      Pattern.compile(
+          "google/type/[a-z_]+\\.proto|confluent/(meta|types?/decimal|type/variant)\\.proto");
 
   private static final Map<String, FileDescriptor> WELL_KNOWN =
       Stream.of(
@@ -105,11 +107,16 @@ final class ProtoImports {
       }
       String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
       file = ProtoCompiler.compile(path, text, new ProtoImports(_ -> null)).file();
-      COMPILED.put(path, file);
-      return file;
+      return Objects.requireNonNullElse(COMPILED.putIfAbsent(path, file), file);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /// Whether a file imports, directly or not, Floe's own copy of a standard file.
+  static boolean usesBundled(FileDescriptor file, String path) {
+    FileDescriptor bundled = COMPILED.get(path);
+    return bundled != null && closure(file).contains(bundled);
   }
 
   /// A file and everything that it imports, directly or not.

@@ -29,27 +29,39 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Prints a descriptor as Protobuf text, with full type names. Fingerprints are made of this text,
-/// so it must not change.
+/// Prints a descriptor as Protobuf text, with full type names. Fingerprints are made of the layout
+/// `IMPLIED_ENTRIES`, so it must not change.
 ///
-/// Messages keep their order, and map fields their place among nested messages, because a record
-/// names its message by index.
+/// Messages keep their order, because a record names its message by index.
 final class ProtoPrinter {
+  /// How maps and oneofs are placed.
+  enum Layout {
+    /// A map field keeps the place that its entry has among the nested messages.
+    IMPLIED_ENTRIES,
+    /// An entry that precedes a nested message is declared, so that the text counts as the
+    /// descriptor does.
+    DECLARED_ENTRIES,
+    /// Plain fields, then oneofs, then nested messages, as Java's serializer arranges them.
+    BY_KIND
+  }
+
+  private final Layout layout;
   private final StringBuilder out = new StringBuilder();
   private final ExtensionRegistry extensions;
   private final boolean isProto3;
   private final boolean sortsFields;
   private int depth;
 
-  private ProtoPrinter(FileDescriptor file, boolean sortsFields) {
+  private ProtoPrinter(FileDescriptor file, Layout layout, boolean sortsFields) {
+    this.layout = layout;
     this.extensions = ProtoOptions.extensions(file);
     this.isProto3 = file.toProto().getSyntax().equals("proto3");
     this.sortsFields = sortsFields;
   }
 
   /// @param sortsFields whether fields are printed in the order of their numbers
-  static String print(FileDescriptor file, boolean sortsFields) {
-    ProtoPrinter printer = new ProtoPrinter(file, sortsFields);
+  static String print(FileDescriptor file, Layout layout, boolean sortsFields) {
+    ProtoPrinter printer = new ProtoPrinter(file, layout, sortsFields);
     printer.file(file);
     return printer.out.toString();
   }
@@ -94,16 +106,29 @@ final class ProtoPrinter {
     Deque<Descriptor> nested = new ArrayDeque<>(message.getNestedTypes());
     nested.removeIf(entries::contains);
     boolean maySort = entries.isEmpty() || nested.isEmpty();
+    boolean declaresEntries =
+        layout == Layout.DECLARED_ENTRIES
+            && !maySort
+            && entries.stream().anyMatch(entry -> entry.getIndex() < nested.getLast().getIndex());
+    List<FieldDescriptor> fields = maySort ? ordered(message.getFields()) : message.getFields();
+    if (layout == Layout.BY_KIND) {
+      fields =
+          ordered(message.getFields()).stream()
+              .sorted(Comparator.comparing(field -> field.getRealContainingOneof() != null))
+              .toList();
+    }
+    boolean placesMaps = layout != Layout.BY_KIND && !declaresEntries;
     Set<OneofDescriptor> printed = new HashSet<>();
-    for (FieldDescriptor field : maySort ? ordered(message.getFields()) : message.getFields()) {
-      while (field.isMapField()
+    for (FieldDescriptor field : fields) {
+      while (placesMaps
+          && field.isMapField()
           && !nested.isEmpty()
           && nested.getFirst().getIndex() < field.getMessageType().getIndex()) {
         message(nested.removeFirst());
       }
       OneofDescriptor oneof = field.getRealContainingOneof();
       if (oneof == null) {
-        field(field);
+        field(field, declaresEntries);
       } else if (printed.add(oneof)) {
         open("oneof " + oneof.getName());
         optionLines(oneof.toProto().getOptions());
@@ -111,7 +136,7 @@ final class ProtoPrinter {
         close();
       }
     }
-    nested.forEach(this::message);
+    (declaresEntries ? message.getNestedTypes() : nested).forEach(this::message);
     message.getEnumTypes().forEach(this::enumeration);
     message.getExtensions().forEach(this::extension);
     close();
@@ -124,6 +149,10 @@ final class ProtoPrinter {
   }
 
   private void field(FieldDescriptor field) {
+    field(field, false);
+  }
+
+  private void field(FieldDescriptor field, boolean declaresEntries) {
     if (field.getType() == FieldDescriptor.Type.GROUP) {
       throw Messages.invalid(
           "field " + field.getFullName() + " is a group; groups are not supported");
@@ -137,7 +166,7 @@ final class ProtoPrinter {
     }
     options.addAll(options(field.toProto().getOptions()));
     line(
-        labelAndType(field)
+        labelAndType(field, declaresEntries)
             + " "
             + field.getName()
             + " = "
@@ -146,8 +175,8 @@ final class ProtoPrinter {
             + ";");
   }
 
-  private String labelAndType(FieldDescriptor field) {
-    if (field.isMapField()) {
+  private String labelAndType(FieldDescriptor field, boolean declaresEntries) {
+    if (field.isMapField() && !declaresEntries) {
       Descriptor entry = field.getMessageType();
       if (entry.findFieldByNumber(1) == null || entry.findFieldByNumber(2) == null) {
         throw Messages.invalid("map entry " + entry.getFullName() + " lacks its key or value");

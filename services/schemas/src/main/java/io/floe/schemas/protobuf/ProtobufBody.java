@@ -6,27 +6,55 @@ import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.floe.model.schema.SchemaRefusal;
+import io.floe.schemas.format.Incompatibility;
+import io.floe.schemas.format.MessageIndexes;
 import io.floe.schemas.format.Messages;
+import io.floe.schemas.format.Progress;
 import io.floe.schemas.format.SchemaBody;
+import io.floe.schemas.protobuf.ProtoPrinter.Layout;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A Protobuf schema. Its identity is the print of its linked descriptor, so a `.proto` file and
 /// the descriptor that a serializer sends are the same schema. Comments are kept, but do not count.
 public final class ProtobufBody implements SchemaBody {
   private static final String FILE_NAME = "default";
+  private static final Pattern RULES = Pattern.compile("[{,] rules: \\{|\\.confluent\\.Rule\\b");
+
+  /// What the sender has given.
+  public enum Origin {
+    /// Text in which every map is a `map<K, V>`.
+    SOURCE,
+    /// Text that declares a map's entry, as Java's serializer prints it.
+    PRINTED,
+    /// A descriptor that `protoc` has made.
+    DESCRIPTOR,
+    /// A descriptor that has lost its file's name, as Java's serializer sends it.
+    UNNAMED_DESCRIPTOR
+  }
 
   private final String text;
+  private final Origin origin;
   private final ProtoCompiler.Compiled compiled;
+  private final MessageIndexes indexes;
+
+  /// The descriptor by which records name their messages.
+  private final FileDescriptor served;
+
   private final ProtoRecords records;
 
-  private ProtobufBody(String text, ProtoCompiler.Compiled compiled) {
+  private ProtobufBody(
+      String text, Origin origin, ProtoCompiler.Compiled compiled, FileDescriptor served) {
     this.text = text;
+    this.origin = origin;
     this.compiled = compiled;
-    this.records = new ProtoRecords(compiled.file());
+    this.indexes = MapEntries.indexes(compiled);
+    this.served = served;
+    this.records = new ProtoRecords(served);
   }
 
   /// Errors: `SchemaRefusal`.
@@ -38,8 +66,13 @@ public final class ProtobufBody implements SchemaBody {
         new ProtoImports(
             path -> dependencies.containsKey(path) ? dependencies.get(path).file() : null);
     try {
-      String text = isBase64(given) ? textOfDescriptor(given, imports) : given;
-      return new ProtobufBody(text, ProtoCompiler.compile(FILE_NAME, text, imports));
+      FileDescriptorProto sent = isBase64(given) ? descriptor(given) : null;
+      String text =
+          sent == null
+              ? given
+              : ProtoPrinter.print(imports.link(sent), Layout.DECLARED_ENTRIES, false);
+      ProtoCompiler.Compiled compiled = ProtoCompiler.compile(FILE_NAME, text, imports);
+      return new ProtobufBody(text, origin(sent, compiled), compiled, compiled.file());
     } catch (SchemaRefusal refusal) {
       throw refusal;
     } catch (DescriptorValidationException | RuntimeException e) {
@@ -58,8 +91,7 @@ public final class ProtobufBody implements SchemaBody {
             .allMatch(c -> Character.isLetterOrDigit(c) || "+/=".indexOf(c) >= 0);
   }
 
-  private static String textOfDescriptor(String base64, ProtoImports imports)
-      throws DescriptorValidationException {
+  private static FileDescriptorProto descriptor(String base64) {
     FileDescriptorProto proto;
     try {
       proto = FileDescriptorProto.parseFrom(Base64.getDecoder().decode(base64.strip()));
@@ -69,7 +101,43 @@ public final class ProtobufBody implements SchemaBody {
     if (proto.hasEdition()) {
       throw Messages.invalid("Protobuf editions are not supported");
     }
-    return ProtoPrinter.print(imports.link(proto), false);
+    return proto;
+  }
+
+  private static Origin origin(
+      @Nullable FileDescriptorProto sent, ProtoCompiler.Compiled compiled) {
+    if (sent != null) {
+      return sent.getName().equals(FILE_NAME) ? Origin.UNNAMED_DESCRIPTOR : Origin.DESCRIPTOR;
+    }
+    long entries =
+        ProtoImports.messages(compiled.file()).stream().filter(MapEntries::isEntry).count();
+    return entries > compiled.impliedEntries().size() ? Origin.PRINTED : Origin.SOURCE;
+  }
+
+  public Origin origin() {
+    return origin;
+  }
+
+  /// The same schema, whose descriptor and records count messages as its text declares them.
+  public ProtobufBody withDeclaredIndexes() {
+    try {
+      return new ProtobufBody(text, origin, compiled, MapEntries.impliedLast(compiled));
+    } catch (DescriptorValidationException e) {
+      throw Messages.invalid(Messages.of(e));
+    }
+  }
+
+  /// The part of a standard import that it uses and that release 0.3.0 lacks, or null.
+  public @Nullable String recentImport() {
+    for (String path : List.of("confluent/type/variant.proto", "confluent/types/decimal.proto")) {
+      if (ProtoImports.usesBundled(file(), path)) {
+        return path;
+      }
+    }
+    boolean hasRules =
+        ProtoImports.usesBundled(file(), "confluent/meta.proto")
+            && RULES.matcher(identity()).find();
+    return hasRules ? "a rule of confluent/meta.proto" : null;
   }
 
   private FileDescriptor file() {
@@ -78,7 +146,7 @@ public final class ProtobufBody implements SchemaBody {
 
   /// The descriptor in base64, which `format=serialized` asks for.
   public String serialized() {
-    return Base64.getEncoder().encodeToString(file().toProto().toByteArray());
+    return Base64.getEncoder().encodeToString(served.toProto().toByteArray());
   }
 
   @Override
@@ -88,13 +156,45 @@ public final class ProtobufBody implements SchemaBody {
 
   @Override
   public String identity() {
-    return ProtoPrinter.print(file(), false) + String.join("\n", compiled.unresolvedOptions());
+    return ProtoPrinter.print(file(), Layout.IMPLIED_ENTRIES, false)
+        + String.join("\n", compiled.unresolvedOptions());
   }
 
-  /// A descriptor has no place for an option whose definition is unknown, so such a schema stays.
+  @Override
+  public String shape(boolean isNormalized) {
+    return ProtoPrinter.print(file(), Layout.BY_KIND, isNormalized)
+        + compiled.unresolvedOptions().stream().sorted().toList();
+  }
+
+  @Override
+  public MessageIndexes messageIndexes() {
+    return indexes;
+  }
+
+  /// Keeps the declared indexes. A descriptor has no place for an option whose definition is
+  /// unknown, so such a schema stays as it is, like one that declares only some of its entries.
   @Override
   public String normalizedText() {
-    return compiled.unresolvedOptions().isEmpty() ? ProtoPrinter.print(file(), true) : text;
+    boolean countsEntries = !indexes.declared().equals(indexes.withoutEntries());
+    if (!compiled.unresolvedOptions().isEmpty()
+        || (countsEntries && !indexes.declared().equals(indexes.compiled()))) {
+      return text;
+    }
+    return ProtoPrinter.print(
+        file(), countsEntries ? Layout.DECLARED_ENTRIES : Layout.IMPLIED_ENTRIES, true);
+  }
+
+  /// The normalized text, in which no entry counts. Errors: `SchemaRefusal`.
+  public String normalizedTextWithoutEntries() {
+    if (indexes.declared().equals(indexes.withoutEntries())) {
+      return normalizedText();
+    }
+    if (!compiled.unresolvedOptions().isEmpty()) {
+      throw Messages.invalid(
+          "its maps cannot be normalized without the definition of this option: "
+              + compiled.unresolvedOptions().getFirst());
+    }
+    return ProtoPrinter.print(file(), Layout.IMPLIED_ENTRIES, true);
   }
 
   @Override
@@ -103,8 +203,8 @@ public final class ProtobufBody implements SchemaBody {
   }
 
   @Override
-  public List<String> problemsReading(SchemaBody writer) {
-    return ProtoCompatibility.problems(file(), ((ProtobufBody) writer).file());
+  public List<Incompatibility> problemsReading(SchemaBody writer, Progress progress) {
+    return ProtoCompatibility.problems(file(), ((ProtobufBody) writer).file(), progress);
   }
 
   @Override

@@ -1,12 +1,15 @@
 package io.floe.schemas.registry;
 
 import io.floe.model.schema.CompatibilityLevel;
+import io.floe.model.schema.SchemaRefusal;
 import io.floe.model.schema.SchemaState;
 import io.floe.model.schema.Subject;
 import io.floe.schemas.ParsedSchema;
 import io.floe.schemas.SchemaCache;
+import io.floe.schemas.format.Incompatibility;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /// Checks a schema against earlier versions of a subject, at the subject's compatibility level.
 final class CompatibilityCheck {
@@ -19,32 +22,48 @@ final class CompatibilityCheck {
     return state.compatibility(name).isTransitive() ? live : live.stream().limit(1).toList();
   }
 
-  /// The problems with the first of `versions` that has any.
+  /// The [ConfluentMessages] about the first of `versions` that has any problem.
+  ///
+  /// Errors: `SchemaRefusal` once the check is abandoned.
   static List<String> problems(
       SchemaState state,
       SchemaCache cache,
       String name,
       ParsedSchema schema,
-      List<Subject.Version> versions) {
+      List<Subject.Version> versions,
+      BooleanSupplier isAbandoned) {
     CompatibilityLevel level = state.compatibility(name);
-    List<String> problems = new ArrayList<>();
     for (Subject.Version version :
         level == CompatibilityLevel.NONE ? List.<Subject.Version>of() : versions) {
       ParsedSchema earlier = cache.parse(state, state.schema(version));
+      List<Incompatibility> problems = new ArrayList<>();
       if (level.isBackward()) {
         String roles =
             " (%s: the new schema reads, and version %d writes)".formatted(level, version.number());
-        schema.problemsReading(earlier).forEach(problem -> problems.add(problem + roles));
+        schema
+            .problemsReading(earlier, isAbandoned)
+            .forEach(problem -> problems.add(with(roles, problem)));
       }
       if (level.isForward()) {
         String roles =
             " (%s: version %d reads, and the new schema writes)".formatted(level, version.number());
-        earlier.problemsReading(schema).forEach(problem -> problems.add(problem + roles));
+        earlier
+            .problemsReading(schema, isAbandoned)
+            .forEach(problem -> problems.add(with(roles, problem)));
+      }
+      if (isAbandoned.getAsBoolean()) {
+        throw new SchemaRefusal(
+            SchemaRefusal.Cause.STALE,
+            "the check was stopped, because the client has closed its connection");
       }
       if (!problems.isEmpty()) {
-        break;
+        return ConfluentMessages.of(problems, version.number(), level);
       }
     }
-    return problems;
+    return List.of();
+  }
+
+  private static Incompatibility with(String roles, Incompatibility problem) {
+    return new Incompatibility(problem.type(), problem.description() + roles);
   }
 }

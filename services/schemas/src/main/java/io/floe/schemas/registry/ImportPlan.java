@@ -7,22 +7,33 @@ import io.floe.model.schema.SubjectVersion;
 import io.floe.schemas.SchemaDefinition;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// What an import of another registry would write, and what prevents it.
 ///
 /// @param registrations with referenced versions first
 /// @param deletions versions to soft-delete after all registrations, with referrers first
+/// @param foreignGuids a version of each id whose GUID at the source may not follow from its text
+///   here
 /// @param presentCount versions that the target has already
 /// @param conflicts an import that has any writes nothing
 public record ImportPlan(
     List<SourceVersion> registrations,
     List<SubjectVersion> deletions,
+    List<SourceVersion> foreignGuids,
     int presentCount,
     List<String> conflicts) {
 
   /// One version of the source registry.
+  ///
+  /// @param guid null if the source serves none
   public record SourceVersion(
-      SubjectVersion address, int id, boolean isDeleted, SchemaDefinition definition) {}
+      SubjectVersion address,
+      int id,
+      @Nullable UUID guid,
+      boolean isDeleted,
+      SchemaDefinition definition) {}
 
   /// One id of the target registry, which may have lost its schema to a permanent deletion.
   ///
@@ -33,7 +44,10 @@ public record ImportPlan(
 
     public static KnownId of(SchemaState state, int id) {
       StoredSchema schema = state.schema(id);
-      long bytes = SchemaLimits.ID_BYTES + (schema == null ? 0L : schema.sizeBytes());
+      long bytes =
+          SchemaLimits.ID_BYTES
+              + (schema == null ? 0L : schema.sizeBytes())
+              + (state.importedGuids().containsKey(id) ? SchemaLimits.ID_BYTES : 0);
       return new KnownId(
           id,
           Objects.requireNonNull(state.fingerprints().get(id)).hex(),

@@ -6,6 +6,7 @@ import io.floe.model.schema.SchemaRefusal;
 import io.floe.model.schema.SchemaRules;
 import io.floe.model.schema.StoredSchema;
 import io.floe.model.schema.SubjectVersion;
+import io.floe.schemas.ParsedSchema;
 import io.floe.schemas.SchemaDefinition;
 import io.floe.schemas.SchemaResolver;
 import io.floe.schemas.format.Messages;
@@ -33,6 +34,7 @@ final class ImportPlanner {
   private final Set<SubjectVersion> visited = new HashSet<>();
   private final List<SourceVersion> registrations = new ArrayList<>();
   private final Deque<SubjectVersion> deletions = new ArrayDeque<>();
+  private final Map<Integer, SourceVersion> foreignGuids = new TreeMap<>();
   private final List<String> conflicts = new ArrayList<>();
   private long sizeBytes;
   private int presentCount;
@@ -60,7 +62,12 @@ final class ImportPlanner {
           "the registry would have %d bytes; its limit is %d"
               .formatted(sizeBytes, SchemaLimits.REGISTRY_BYTES_MAX));
     }
-    return new ImportPlan(registrations, List.copyOf(deletions), presentCount, conflicts);
+    return new ImportPlan(
+        registrations,
+        List.copyOf(deletions),
+        List.copyOf(foreignGuids.values()),
+        presentCount,
+        conflicts);
   }
 
   private SchemaDefinition definition(SubjectVersion address) {
@@ -78,7 +85,10 @@ final class ImportPlanner {
     try {
       SchemaRules.requireValidName(version.address().subject());
       // Parsing comes first, because it refuses a chain of references that has no end.
-      StoredSchema schema = resolver.parse(version.definition()).stored();
+      ParsedSchema parsed = resolver.parse(version.definition());
+      boolean isPlain = parsed.fingerprint().hex().equals(fingerprints.get(version.id()));
+      StoredSchema schema =
+          parsed.stored(isPlain ? parsed.fingerprint() : parsed.indexedFingerprint());
       SchemaRules.requireSize(schema);
       for (SchemaReference reference : schema.references()) {
         SourceVersion target = Objects.requireNonNull(source.get(reference.target()));
@@ -112,6 +122,11 @@ final class ImportPlanner {
           SchemaLimits.entryBytes(address.subject())
               + (known == null ? SchemaLimits.ID_BYTES : 0)
               + (storedIds.add(id) ? schema.sizeBytes() : 0);
+    }
+    // The target may hold another spelling of an id that it has, so only it can tell that GUID.
+    if (version.guid() != null
+        && (known != null || !version.guid().equals(SchemaGuids.compute(schema)))) {
+      foreignGuids.putIfAbsent(id, version);
     }
     if (version.isDeleted() && !deletedInTarget.contains(address)) {
       deletions.addFirst(address);

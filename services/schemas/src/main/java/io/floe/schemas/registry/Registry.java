@@ -11,6 +11,8 @@ import io.floe.schemas.ParsedSchema;
 import io.floe.schemas.SchemaCache;
 import io.floe.schemas.SchemaDefinition;
 import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -72,36 +74,40 @@ public final class Registry {
 
   /// The version of a subject that has a schema.
   public Found lookUp(Submission request, boolean includesDeleted) {
-    return find(
+    Function<SchemaState, Found> query =
         state -> {
           var _ = Versions.of(state, request.subject(), includesDeleted);
-          Subject.Version version =
-              existing(state, request, parse(state, request), includesDeleted);
+          Subject.Version version = new Candidate(state, cache, request).existing(includesDeleted);
           if (version == null) {
             throw new SchemaRefusal(
                 Cause.UNKNOWN_SCHEMA,
                 "subject '" + request.subject() + "' does not have this schema");
           }
           return new Found(request.subject(), version, state);
-        });
+        };
+    boolean namesLatest =
+        request.definition().references().stream()
+            .anyMatch(each -> each.version() == Versions.LATEST);
+    return namesLatest ? query.apply(store.latest()) : find(query);
   }
 
-  /// Why a schema could not be registered; empty if it could.
+  /// Why a schema could not be registered, as [ConfluentMessages]; empty if it could.
   ///
   /// @param number the only version to check against; 0 for those that a registration would use
   public List<String> check(Submission request, int number) {
     SchemaState state = store.latest();
     String name = request.subject();
-    ParsedSchema schema = parse(state, request);
-    if (number == 0 && existing(state, request, schema, false) != null) {
+    Candidate candidate = new Candidate(state, cache, request);
+    if (number == 0 && candidate.existing(false) != null) {
       return List.of();
     }
-    schema.validate();
+    validate(state, name, candidate.schema());
     List<Subject.Version> versions = CompatibilityCheck.versionsToCheck(state, name);
     if (number > 0 || (number == Versions.LATEST && !versions.isEmpty())) {
       versions = List.of(Versions.one(state, name, number, false));
     }
-    return CompatibilityCheck.problems(state, cache, name, schema, versions);
+    return CompatibilityCheck.problems(
+        state, cache, name, candidate.schema(), versions, store::isAbandoned);
   }
 
   /// Adds a schema to a subject, unless the subject has it.
@@ -110,20 +116,24 @@ public final class Registry {
     SchemaRules.requireValidName(name);
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       SchemaState state = store.latest();
-      ParsedSchema schema = parse(state, request);
-      Subject.Version known = existing(state, request, schema, false);
+      Candidate candidate = new Candidate(state, cache, request);
+      Subject.Version known = candidate.existing(false);
       if (known != null) {
         return new Found(name, known, state);
       }
+      StoredSchema stored = candidate.stored(store.featureLevel());
       SchemaChange change =
-          new SchemaChange.Register(name, schema.stored(), request.id(), request.version());
-      var _ = SchemaRules.decide(state, change, state.revision());
+          new SchemaChange.Register(name, stored, request.id(), request.version());
+      // Below feature level 11, texts that count messages differently share a version.
+      if (SchemaRules.decide(state, change, state.revision()) == null) {
+        return new Found(name, Objects.requireNonNull(exact(state, request, stored)), state);
+      }
       if (request.id() == 0) {
-        requireAcceptable(state, name, schema);
+        requireAcceptable(state, name, candidate.schema());
       }
       if (store.propose(change, state.revision())) {
         SchemaState after = store.local();
-        known = after.revision() > state.revision() ? exact(after, request, schema, false) : null;
+        known = after.revision() > state.revision() ? exact(after, request, stored) : null;
         if (known != null) {
           return new Found(name, known, after);
         }
@@ -133,57 +143,43 @@ public final class Registry {
   }
 
   private void requireAcceptable(SchemaState state, String name, ParsedSchema schema) {
-    schema.validate();
+    validate(state, name, schema);
     List<String> problems =
         CompatibilityCheck.problems(
-            state, cache, name, schema, CompatibilityCheck.versionsToCheck(state, name));
+            state,
+            cache,
+            name,
+            schema,
+            CompatibilityCheck.versionsToCheck(state, name),
+            store::isAbandoned);
     if (!problems.isEmpty()) {
-      throw new SchemaRefusal(
-          Cause.INCOMPATIBLE,
-          "the schema is incompatible with subject '" + name + "': " + String.join("; ", problems));
+      throw new SchemaRefusal(Cause.INCOMPATIBLE, ConfluentMessages.refusal(name, problems));
     }
   }
 
-  /// An imported schema stays as it is, so that its id means what it meant at the source.
-  private ParsedSchema parse(SchemaState state, Submission request) {
-    ParsedSchema schema = cache.parse(state, request.definition());
-    return normalizes(state, request) ? schema.normalized() : schema;
-  }
-
-  private static boolean normalizes(SchemaState state, Submission request) {
-    return request.id() == 0 && (request.normalizes() || state.normalizes(request.subject()));
-  }
-
-  /// A normalized schema also equals a version that was registered without normalization.
-  private Subject.@Nullable Version existing(
-      SchemaState state, Submission request, ParsedSchema schema, boolean includesDeleted) {
-    Subject.Version exact = exact(state, request, schema, includesDeleted);
-    Subject subject = state.subjects().get(request.subject());
-    if (exact != null || subject == null || request.version() != 0 || !normalizes(state, request)) {
-      return exact;
+  private static void validate(SchemaState state, String name, ParsedSchema schema) {
+    if (state.validatesNewSchemas(name)) {
+      schema.validate();
+    } else {
+      schema.validateLeniently();
     }
-    return List.copyOf(subject.all()).reversed().stream()
-        .filter(version -> includesDeleted || !version.isDeleted())
-        .filter(
-            version ->
-                cache
-                    .parse(state, state.schema(version))
-                    .normalized()
-                    .fingerprint()
-                    .equals(schema.fingerprint()))
-        .findFirst()
-        .orElse(null);
   }
 
   private static Subject.@Nullable Version exact(
-      SchemaState state, Submission request, ParsedSchema schema, boolean includesDeleted) {
+      SchemaState state, Submission request, StoredSchema schema) {
     return SchemaRules.registered(
-        state,
-        request.subject(),
-        schema.fingerprint(),
-        request.id(),
-        request.version(),
-        includesDeleted);
+        state, request.subject(), schema.fingerprint(), request.id(), request.version(), false);
+  }
+
+  /// Makes an imported version keep the GUID that it has at its source.
+  public Found importGuid(Found imported, UUID guid) {
+    int id = imported.version().id();
+    if (guid.equals(SchemaGuids.of(imported.state(), id))) {
+      return imported;
+    }
+    SchemaChange change = new SchemaChange.ImportGuid(id, guid);
+    var _ = change(imported.subject(), _ -> change);
+    return new Found(imported.subject(), imported.version(), imported.state().apply(change));
   }
 
   /// Returns the numbers of the versions that it has deleted.

@@ -1,5 +1,6 @@
 package io.floe.schemas.registry;
 
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.schema.SchemaChange;
 import io.floe.model.schema.SchemaState;
 
@@ -14,4 +15,10 @@ public interface RegistryStore {
 
   /// Makes a change. False if the state machine has refused it, and nothing has changed.
   boolean propose(SchemaChange change, long checkedRevision);
+
+  /// This node's view of the cluster's level.
+  FeatureLevel featureLevel();
+
+  /// Whether the caller has stopped waiting. It is asked about once a millisecond during a check.
+  boolean isAbandoned();
 }

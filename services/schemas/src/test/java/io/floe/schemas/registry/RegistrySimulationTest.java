@@ -3,6 +3,7 @@ package io.floe.schemas.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.schema.RegistryMode;
 import io.floe.model.schema.RegistrySettings;
 import io.floe.model.schema.SchemaChange;
@@ -96,6 +97,16 @@ final class RegistrySimulationTest {
     @Override
     public SchemaState latest() {
       return bug == Bug.LAGGING_NODE_ANSWERS_ALONE ? local() : log.getLast();
+    }
+
+    @Override
+    public FeatureLevel featureLevel() {
+      return FeatureLevel.HIGHEST;
+    }
+
+    @Override
+    public boolean isAbandoned() {
+      return false;
     }
 
     /// Other clients run while the command is on its way.

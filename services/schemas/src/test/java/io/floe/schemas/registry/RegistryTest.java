@@ -3,6 +3,7 @@ package io.floe.schemas.registry;
 import static io.floe.schemas.Examples.quoted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.schema.CompatibilityLevel;
 import io.floe.model.schema.RegistryMode;
 import io.floe.model.schema.RegistrySettings;
@@ -46,6 +47,16 @@ final class RegistryTest implements RegistryStore {
   public boolean propose(SchemaChange change, long checkedRevision) {
     state = state.apply(SchemaRules.decide(state, change, checkedRevision));
     return true;
+  }
+
+  @Override
+  public FeatureLevel featureLevel() {
+    return FeatureLevel.HIGHEST;
+  }
+
+  @Override
+  public boolean isAbandoned() {
+    return false;
   }
 
   static SchemaDefinition definition(String text, SchemaReference... references) {
@@ -303,6 +314,6 @@ final class RegistryTest implements RegistryStore {
       String text,
       SchemaReference... references) {
     return new ImportPlan.SourceVersion(
-        new SubjectVersion(subject, version), id, isDeleted, definition(text, references));
+        new SubjectVersion(subject, version), id, null, isDeleted, definition(text, references));
   }
 }

@@ -261,10 +261,13 @@ final class LeaderRead {
     if (decoder == null) {
       return DecodedField.Pair.NONE;
     }
+    SchemaHeaders headers = new SchemaHeaders();
+    record.visitHeaders(headers);
     ByteBuffer key = record.key();
-    Decoded decodedKey = key == null ? null : decoder.decode(key);
+    Decoded decodedKey = key == null ? null : decoder.decode(key, headers.ofKey);
     ByteBuffer value = record.value();
-    return new DecodedField.Pair(decodedKey, value == null ? null : decoder.decode(value));
+    return new DecodedField.Pair(
+        decodedKey, value == null ? null : decoder.decode(value, headers.ofValue));
   }
 
   /// The scanner checks its deadline between batches, but decoding one batch can take long.

@@ -38,8 +38,11 @@ final class RegistryRightsTest {
             .get("id")
             .asInt();
 
+    String guid = reader.get("/registry/schemas/ids/" + id).json(200).get("guid").asText();
     for (String path :
         List.of(
+            "/schemas/guids/" + guid,
+            "/schemas/guids/" + guid + "/ids",
             "/schemas/ids/" + id,
             "/schemas/ids/" + id + "/versions",
             subject + "/versions/1",
@@ -64,6 +67,9 @@ final class RegistryRightsTest {
     assertThat(status(owner, "PUT /config", "{'compatibility': 'NONE'}")).isEqualTo(403);
     assertThat(status(owner, "PUT /mode/r-orders-value?force=true", "{'mode': 'IMPORT'}"))
         .isEqualTo(403);
+    assertThat(stranger.get("/registry/config/:.:").status()).isEqualTo(200);
+    assertThat(status(owner, "PUT /config/:.:", "{'compatibility': 'NONE'}")).isEqualTo(403);
+    assertThat(status(owner, "DELETE /mode/:.:?recursive=true", "")).isEqualTo(403);
     assertThat(status(writer, "DELETE " + subject, "")).isEqualTo(403);
     assertThat(status(owner, "DELETE " + subject, "")).isEqualTo(200);
     Eventually.holds(

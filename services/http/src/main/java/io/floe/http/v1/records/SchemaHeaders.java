@@ -1,0 +1,27 @@
+package io.floe.http.v1.records;
+
+import io.floe.model.batch.RecordCursor;
+import io.floe.schemas.RecordDecoder;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/// The values of the headers that name the schemas of a record's key and value. The last of each
+/// counts.
+final class SchemaHeaders implements RecordCursor.HeaderVisitor {
+  private static final ByteBuffer KEY = StandardCharsets.UTF_8.encode(RecordDecoder.KEY_HEADER);
+  private static final ByteBuffer VALUE = StandardCharsets.UTF_8.encode(RecordDecoder.VALUE_HEADER);
+
+  @Nullable ByteBuffer ofKey;
+  @Nullable ByteBuffer ofValue;
+
+  @Override
+  public boolean visit(ByteBuffer name, @Nullable ByteBuffer bytes) {
+    if (name.equals(KEY)) {
+      ofKey = bytes;
+    } else if (name.equals(VALUE)) {
+      ofValue = bytes;
+    }
+    return true;
+  }
+}
