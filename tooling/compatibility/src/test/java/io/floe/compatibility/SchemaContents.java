@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -84,8 +85,13 @@ final class SchemaContents {
   static void check(JsonNode ready, List<String> contents) throws Exception {
     SchemaContents node = new SchemaContents(ready);
     for (List<String> words : select(contents, "schema")) {
-      assertThat(JSON.readTree(node.send("GET", words.get(1), "")))
-          .isEqualTo(JSON.readTree(decoded(words.get(2))));
+      JsonNode recorded = JSON.readTree(decoded(words.get(2)));
+      JsonNode served = JSON.readTree(node.send("GET", words.get(1), ""));
+      // Release 0.3.0 served no GUIDs.
+      if (recorded.findValue("guid") == null) {
+        served.findParents("guid").forEach(each -> ((ObjectNode) each).remove("guid"));
+      }
+      assertThat(served).isEqualTo(recorded);
     }
     for (List<String> words : select(contents, "schema-again")) {
       assertThat(node.register(words.get(1), decoded(words.get(2)))).isEqualTo(words.get(3));
