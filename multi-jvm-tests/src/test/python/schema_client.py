@@ -143,7 +143,8 @@ def nested_class():
 def headers():
     """The reader has a client of its own, so it must ask the registry for each GUID."""
     conf = {"schema.id.serializer": header_schema_id_serializer}
-    order, added = {"id": 7, "price": {"cents": 700}}, nested_class()
+    # The Avro deserializer refuses a payload of less than six bytes, also beside a header.
+    order, added = {"id": 7, "price": {"cents": 700000000}}, nested_class()
     producer = Producer({"bootstrap.servers": address})
     for topic, serializer, value in [
         ("avro", AvroSerializer(registry, avro_schema(1), conf=conf), order),

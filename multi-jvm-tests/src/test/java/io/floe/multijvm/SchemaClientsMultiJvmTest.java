@@ -114,7 +114,7 @@ final class SchemaClientsMultiJvmTest {
 
     assertThat(python(url(1), "headers").ok().lines())
         .containsExactlyInAnyOrder("avro 7", "protobuf 7", "json 7");
-    String order = "{\"id\":7,\"price\":{\"cents\":700}}";
+    String order = "{\"id\":7,\"price\":{\"cents\":700000000}}";
     assertThat(shell(eachTopic.formatted("consume $t --until-end --decode")).lines())
         .containsExactly(order, "{\"id\":7}", order);
     assertThat(get(1, "/subjects/protobuf-value/versions/1/schema").body())
