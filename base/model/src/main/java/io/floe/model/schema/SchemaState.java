@@ -165,6 +165,7 @@ public final class SchemaState {
   }
 
   /// The state after a change that [SchemaRules] has returned.
+  @SuppressWarnings("IfChainToSwitch") // This module compiles for JDK 17.
   public SchemaState apply(SchemaChange change) {
     Draft draft = new Draft(this);
     draft.revision++;
