@@ -19,7 +19,6 @@ public record ApiRequest(
     byte[] body,
     @Nullable ClientLogin login,
     BooleanSupplier isAbandoned) {
-  private static final BooleanSupplier NEVER = () -> false;
 
   /// A request whose client's departure is not noticed.
   public ApiRequest(
@@ -29,7 +28,7 @@ public record ApiRequest(
       String mediaType,
       byte[] body,
       @Nullable ClientLogin login) {
-    this(caller, method, target, mediaType, body, login, NEVER);
+    this(caller, method, target, mediaType, body, login, () -> false);
   }
 
   /// A request between nodes.
