@@ -27,6 +27,8 @@ public final class RemoteDecoder implements AutoCloseable {
     registry = new RegistryClient(api);
   }
 
+  /// Decodes a key or a value.
+  ///
   /// @param header the value of the header that names the schema; null if there is none
   public Decoded decode(byte[] bytes, byte @Nullable [] header) {
     return decoder.decode(ByteBuffer.wrap(bytes), header == null ? null : ByteBuffer.wrap(header));

@@ -284,6 +284,8 @@ public final class ParsedSchema {
     return stored(fingerprint);
   }
 
+  /// The schema as the metadata keeps it.
+  ///
   /// @param identity [#fingerprint] or [#indexedFingerprint]
   public StoredSchema stored(Fingerprint identity) {
     return new StoredSchema(

@@ -15,9 +15,9 @@ final class GuidHandlers {
   private GuidHandlers() {}
 
   /// An id of a GUID that the caller may read, in the state that has it.
-  private record Readable(SchemaState state, UUID guid, int id) {}
+  private record Resolved(SchemaState state, UUID guid, int id) {}
 
-  private static Readable readable(RegistryCall request) {
+  private static Resolved readable(RegistryCall request) {
     String text = request.call().path("guid");
     UUID guid = SchemaGuids.parse(text);
     if (guid == null) {
@@ -34,12 +34,12 @@ final class GuidHandlers {
                       .filter(each -> request.rights().mayRead(state, each))
                       .findFirst()
                       .orElse(ids.getFirst());
-              return new Readable(IdHandlers.readable(request, state, id), guid, id);
+              return new Resolved(IdHandlers.readable(request, state, id), guid, id);
             });
   }
 
   static Object get(RegistryCall request) {
-    Readable found = readable(request);
+    Resolved found = readable(request);
     Map<String, Object> json = SchemaJson.of(request, found.state(), found.id());
     json.put("guid", found.guid().toString());
     return json;

@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.avro.Schema;
-import org.apache.avro.Schema.Type;
 import org.jspecify.annotations.Nullable;
 
 /// Whether one Avro schema reads every value of another.
@@ -24,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 /// Source: "Schema Resolution" in Avro's specification.
 final class AvroCompatibility {
   private static final int PROBLEMS_MAX = 20;
-  private static final Map<Type, Set<Type>> PROMOTED_FROM =
+  private static final Map<Schema.Type, Set<Schema.Type>> PROMOTED_FROM =
       Map.of(
-          Type.LONG, Set.of(Type.INT),
-          Type.FLOAT, Set.of(Type.INT, Type.LONG),
-          Type.DOUBLE, Set.of(Type.INT, Type.LONG, Type.FLOAT),
-          Type.STRING, Set.of(Type.BYTES),
-          Type.BYTES, Set.of(Type.STRING));
+          Schema.Type.LONG, Set.of(Schema.Type.INT),
+          Schema.Type.FLOAT, Set.of(Schema.Type.INT, Schema.Type.LONG),
+          Schema.Type.DOUBLE, Set.of(Schema.Type.INT, Schema.Type.LONG, Schema.Type.FLOAT),
+          Schema.Type.STRING, Set.of(Schema.Type.BYTES),
+          Schema.Type.BYTES, Set.of(Schema.Type.STRING));
 
   /// Compared by identity, because a schema's own `equals` walks all of it.
   private record Pair(Schema reader, Schema writer) {
