@@ -8,8 +8,13 @@ import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.api.admin.tunnel.NodeOperation;
 import io.floe.api.admin.tunnel.ReportCodec;
 import io.floe.model.NodeId;
+import io.floe.model.metadata.ForcedGap;
+import io.floe.model.metadata.OffsetGaps;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 
 /// Lists, verifies, moves and force-seals segments.
@@ -22,6 +27,11 @@ public final class SegmentAdmin {
     this.tunnel = tunnel;
   }
 
+  /// Uses a client that the caller has configured, and closes.
+  public static SegmentAdmin over(Admin admin) {
+    return new SegmentAdmin(new TunnelClient(admin));
+  }
+
   public TopicSegments list(String topic) {
     try {
       return list(AdminConfigs.CHAIN_OF, topic);
@@ -30,6 +40,26 @@ public final class SegmentAdmin {
         throw e;
       }
       return list(AdminConfigs.SEGMENTS_OF, topic);
+    }
+  }
+
+  /// The gaps of each partition that has any. Empty for a server that lists no segments, such as
+  /// Kafka, and for a topic that has been deleted.
+  public Map<Integer, OffsetGaps> gaps(String topic) {
+    try {
+      return list(AdminConfigs.SEGMENTS_OF, topic).gaps().stream()
+          .collect(
+              Collectors.groupingBy(
+                  TopicSegments.Gap::partition,
+                  Collectors.mapping(
+                      gap -> new ForcedGap(gap.segment(), gap.fromOffset(), gap.toOffset(), ""),
+                      Collectors.collectingAndThen(Collectors.toList(), OffsetGaps::new))));
+    } catch (RemoteException e) {
+      // Kafka checks the right to the report's name first.
+      if (TunnelClient.mayBeUnknownReport(e) || e.kind() == RemoteException.Kind.DENIED) {
+        return Map.of();
+      }
+      throw e;
     }
   }
 
