@@ -8,10 +8,12 @@ import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCodec;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.consensus.metadata.core.MetadataInvariants;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.MetadataSnapshot;
 import io.floe.consensus.metadata.core.MirrorCommand;
 import io.floe.consensus.metadata.core.MirrorEvent;
+import io.floe.consensus.placement.NextSegment;
 import io.floe.consensus.retention.RetentionPolicy;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -42,6 +44,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pcollections.PSortedMap;
@@ -231,6 +234,65 @@ final class MirrorMetadataTest {
     assertThat(topic()).isNull();
     assertThat(state.mirrors().reservation("mirrored")).contains("mirror old would copy it");
     assertThat(state.mirrors().reservation("mx")).isNull();
+  }
+
+  private void raiseLevel() {
+    state =
+        MetadataMachine.apply(
+            state, new MetadataEvent.FeatureLevelRaised(FeatureLevel.RELEASE_0_4));
+  }
+
+  /// Returns the base offset of the next segment.
+  private long roll(long endOffset) {
+    SegmentRecord last = state.partition(FIRST).last();
+    MetadataState before = state;
+    accept(
+        new MetadataCommand.SealAndOpen(
+            List.of(
+                new NextSegment(last.writer(), true, last.replicas(), last.ackQuorum())
+                    .item(FIRST, last.id(), 0, endOffset, 0, false, last.replicas()))));
+    MetadataInvariants.checkState(state);
+    MetadataInvariants.checkStep(before, state);
+    return state.partition(FIRST).last().baseOffset();
+  }
+
+  @Test
+  void aSealJumpsToAFarEpochOnlyAtLevel11AndBeforeThePromotion() {
+    long far = 10_000_000_000_000L;
+    accept(epoch(leaderEpoch(), Epoch.NONE, new Epoch(3, far), 0));
+    assertThat(roll(101)).isEqualTo(101);
+    raiseLevel();
+    assertThat(roll(102)).isEqualTo(far);
+    assertThat(state.partition(FIRST).afterGaps(102)).isEqualTo(far);
+    assertThat(topic().status()).isEqualTo(Status.MIRRORING);
+    assertThat(roll(far + 1)).isEqualTo(far + 1);
+
+    accept(epoch(leaderEpoch(), new Epoch(3, far), new Epoch(3, 2 * far), 0));
+    accept(promotion());
+    assertThat(roll(far + 2)).isEqualTo(far + 2);
+  }
+
+  @Test
+  void onlyAVerificationThatBeganLaterEndsTheNeedForOne() {
+    MirrorChange require = new MirrorChange.RequireVerification(ID);
+    assertThat(CommandCodec.levelOf(new MirrorCommand(require)))
+        .isEqualTo(FeatureLevel.RELEASE_0_4);
+    raiseLevel();
+    accept(require);
+    long first = topic().completeMillis();
+    accept(new MirrorChange.MarkComplete(List.of(ID), 50));
+    refuse(promotion(100L, 0L), "has changed");
+    accept(require);
+    refuse(new MirrorChange.Verified(ID, first, 60), "has changed");
+    accept(new MirrorChange.Verified(ID, topic().completeMillis(), 60));
+    assertThat(topic().completeMillis()).isEqualTo(60);
+    accept(promotion(100L, 0L));
+
+    String id = "00000000000000090000000000000009";
+    assertThat(Stream.of(require, new MirrorChange.Verified(ID, -2, 60)))
+        .map(change -> HexFormat.of().formatHex(CommandCodec.encode(new MirrorCommand(change))))
+        .containsExactly(
+            "0e2d000f" + id, "0e2d0010" + id + "fffffffffffffffe" + "000000000000003c");
   }
 
   @Test

@@ -99,12 +99,22 @@ public sealed interface MirrorChange {
     }
   }
 
-  /// Advances [MirrorTopic#completeMillis] of the topics that are still mirrored.
+  /// Advances [MirrorTopic#completeMillis] of the topics that are still mirrored, and need no
+  /// verification.
   record MarkComplete(List<TopicId> topics, long millis) implements MirrorChange {
     public MarkComplete {
       topics = List.copyOf(topics);
     }
   }
+
+  /// Keeps a topic from a planned promotion until it is [Verified]. Since feature level 11.
+  record RequireVerification(TopicId topic) implements MirrorChange {}
+
+  /// Ends the need for a verification, unless another was required meanwhile. Since level 11.
+  ///
+  /// @param expected [MirrorTopic#completeMillis] as it was when the verification began
+  /// @param millis when it began
+  record Verified(TopicId topic, long expected, long millis) implements MirrorChange {}
 
   /// An ACL that the cluster has already is not tagged, and one without the tag is not removed.
   record ChangeAcls(String mirror, long version, List<Acl> added, List<Acl> removed)

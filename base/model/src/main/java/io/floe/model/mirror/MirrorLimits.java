@@ -25,7 +25,11 @@ public final class MirrorLimits {
   /// that an open segment spans fewer than 2³² offsets.
   public static final int SPAN_MAX = 1 << 30;
 
-  /// The widest range without records that a mirror covers. It takes 4,096 segments.
+  /// From feature level 11, the log jumps over a range without records of at least this width.
+  public static final long JUMP_MIN = 1L << 31;
+
+  /// The widest range without records that a mirror covers with empty batches, where the log cannot
+  /// jump. It takes 4,096 segments.
   public static final long GAP_MAX = 1L << 42;
 
   /// A new mirror skips this many producer ids, and at most twice as many.

@@ -12,6 +12,9 @@ public record MirrorPartition(
 
   public static final MirrorPartition NEW = new MirrorPartition(Epoch.NONE, Epoch.NONE, 0, 0, -1);
 
+  /// The stored reason of a gap that was copied from the source.
+  public static final String GAP_REASON = "the mirror's source has no records at these offsets";
+
   /// A leader epoch of the source, and the first local offset that belongs to it.
   public record Epoch(int number, long offset) {
     /// The number of offsets that cannot be compared with the source.
@@ -25,9 +28,15 @@ public record MirrorPartition(
     return latest.offset() < endOffset ? latest.number() : previous.number();
   }
 
+  /// Where the log continues after `endOffset`, the local log end. That is further on if the latest
+  /// epoch begins behind a wide gap of the source, and the log has not jumped there yet.
+  public long continuation(long endOffset) {
+    return latest.offset() - endOffset >= MirrorLimits.JUMP_MIN ? latest.offset() : endOffset;
+  }
+
   /// The partition once a source epoch has begun.
   ///
-  /// @param next begins at the local log end
+  /// @param next begins at the local log end, or where the log is to jump
   public MirrorPartition followedBy(Epoch next) {
     Epoch before = latest.offset() < next.offset() ? latest : previous;
     return new MirrorPartition(before, next, skippedFrom, skippedTo, promotedEnd);

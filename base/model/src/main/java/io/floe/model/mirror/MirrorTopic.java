@@ -9,7 +9,7 @@ import java.util.UUID;
 /// @param sourceId the source's id for the topic; zero if the source has no topic ids
 /// @param reason why it has failed; otherwise empty
 /// @param completeMillis a time, since 1970, at which the source had no tombstone that the copy
-///   lacks
+///   lacks. While the topic needs a verification, the negated metadata version that asked for it
 public record MirrorTopic(
     TopicId id,
     String name,
@@ -45,6 +45,11 @@ public record MirrorTopic(
 
   public boolean hasFailed() {
     return status == Status.FAILED || status == Status.DIVERGED;
+  }
+
+  /// Whether the mirror has continued without proof that the copy equals the source.
+  public boolean needsVerification() {
+    return completeMillis < 0;
   }
 
   public MirrorTopic with(Status newStatus, String newReason) {

@@ -43,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 ///   12 MarkComplete   list of uuid, i64 millis
 ///   13 ChangeAcls     text mirror, i64 version, list of added ACLs, list of removed ACLs
 ///   14 Promote        text mirror, i64 version, list of {uuid, offsets}
+///   since version 14:
+///   15 RequireVerification  uuid
+///   16 Verified       uuid, i64 expected, i64 millis
 ///
 ///   event 42, and snapshot piece 20: u8 kind, and by kind:
 ///    1 MirrorSet           text name, spec, text source cluster, u8 isPaused, i64 version
@@ -64,6 +67,13 @@ final class MirrorCodec {
   private static final List<MirrorTopic.Status> STATUSES = List.of(MirrorTopic.Status.values());
 
   private MirrorCodec() {}
+
+  static int versionOf(MirrorChange change) {
+    return switch (change) {
+      case MirrorChange.RequireVerification _, MirrorChange.Verified _ -> MetadataCodec.VERSION_14;
+      default -> MetadataCodec.VERSION_13;
+    };
+  }
 
   static void writeCommand(ByteWriter out, MirrorCommand command) {
     writeList(out, command.avoid(), (to, node) -> to.i32(node.value()));
@@ -114,6 +124,11 @@ final class MirrorCodec {
         writeList(out.u8(13).text(c.mirror()).i64(c.version()), c.added(), SecurityCodec::writeAcl);
         writeList(out, c.removed(), SecurityCodec::writeAcl);
       }
+      case MirrorChange.RequireVerification c -> writeTopicId(out.u8(15), c.topic());
+      case MirrorChange.Verified c -> {
+        writeTopicId(out.u8(16), c.topic());
+        out.i64(c.expected()).i64(c.millis());
+      }
       case MirrorChange.Promote c ->
           writeList(
               out.u8(14).text(c.mirror()).i64(c.version()),
@@ -162,6 +177,8 @@ final class MirrorCodec {
               in.i64(),
               readList(
                   in, from -> new MirrorChange.Promoted(readTopicId(from), readOffsets(from))));
+      case 15 -> new MirrorChange.RequireVerification(readTopicId(in));
+      case 16 -> new MirrorChange.Verified(readTopicId(in), in.i64(), in.i64());
       default -> throw new MalformedBytes("unknown kind " + kind + " of a mirror command");
     };
   }

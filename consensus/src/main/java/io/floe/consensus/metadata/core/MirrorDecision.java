@@ -57,6 +57,8 @@ final class MirrorDecision {
               mirror -> own.promote(mirror, promote.topics()));
       case MirrorChange.Fail fail -> own.fail(fail);
       case MirrorChange.MarkComplete mark -> own.markComplete(mark);
+      case MirrorChange.RequireVerification(TopicId id) -> own.requireVerification(id);
+      case MirrorChange.Verified verified -> own.verified(verified);
       case MirrorChange.AddTopic add ->
           at(state, add.topic().mirror(), add.version(), _ -> copy.addTopic(add));
       case MirrorChange.AddPartitions add -> copy.addPartitions(add);
@@ -168,7 +170,9 @@ final class MirrorDecision {
       }
       List<Long> ends = item.ends();
       if (!ends.isEmpty()
-          && (topic.status() != Status.MIRRORING || ends.size() != record.partitions().size())) {
+          && (topic.status() != Status.MIRRORING
+              || topic.needsVerification()
+              || ends.size() != record.partitions().size())) {
         return refused(CONFLICT, "topic " + topic.name() + " has changed meanwhile");
       }
       events.add(new MirrorEvent.TopicSet(topic.with(Status.PROMOTED, "")));
@@ -198,10 +202,31 @@ final class MirrorDecision {
   private Decision markComplete(MirrorChange.MarkComplete mark) {
     for (TopicId id : mark.topics()) {
       MirrorTopic topic = mirrors.mirrored(id);
-      if (topic != null && topic.completeMillis() < mark.millis()) {
+      if (topic != null && !topic.needsVerification() && topic.completeMillis() < mark.millis()) {
         events.add(new MirrorEvent.TopicSet(topic.completeAt(mark.millis())));
       }
     }
+    return new Decision.Accepted(events);
+  }
+
+  private Decision requireVerification(TopicId id) {
+    MirrorTopic topic = mirrors.mirrored(id);
+    if (topic == null) {
+      return notMirrored(id);
+    }
+    events.add(new MirrorEvent.TopicSet(topic.completeAt(-(state.version() + 1))));
+    return new Decision.Accepted(events);
+  }
+
+  private Decision verified(MirrorChange.Verified verified) {
+    MirrorTopic topic = mirrors.mirrored(verified.topic());
+    if (topic == null) {
+      return notMirrored(verified.topic());
+    }
+    if (topic.completeMillis() != verified.expected()) {
+      return refused(CONFLICT, "topic " + topic.name() + " has changed meanwhile");
+    }
+    events.add(new MirrorEvent.TopicSet(topic.completeAt(verified.millis())));
     return new Decision.Accepted(events);
   }
 
