@@ -355,7 +355,12 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
       refuseHeldAsNotWriter();
       return isDraining ? onWriterDrained() : this;
     }
-    startWriter(handedOver.core().successor(next), handedOver.wasFilled());
+    if (next.baseOffset() == handedOver.core().endOffset()) {
+      startWriter(handedOver.core().successor(next), handedOver.wasFilled());
+    } else {
+      // A mirrored log has jumped, and its producer state must pass the gap.
+      load();
+    }
     return this;
   }
 

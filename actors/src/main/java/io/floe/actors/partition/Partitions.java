@@ -4,6 +4,7 @@ import io.floe.actors.metadata.AppliedEntry;
 import io.floe.api.log.AppendResult;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MirrorEvent;
+import io.floe.consensus.metadata.core.MirrorJump;
 import io.floe.consensus.metadata.core.SchemaEvent;
 import io.floe.consensus.metadata.core.TieringEvent;
 import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
@@ -100,6 +101,7 @@ public final class Partitions {
         case TieringEvent.StateSet tiering -> {}
         case SchemaEvent schemas -> {}
         case MirrorEvent.TopicSet set -> mirrorChanged(set.topic());
+        case MirrorEvent.PartitionSet set -> rollForJump(set.id());
         case MirrorEvent mirrors -> {}
         case MetadataEvent.ClusterFounded founded -> {}
         case MetadataEvent.FeatureLevelRaised raised -> {}
@@ -226,6 +228,18 @@ public final class Partitions {
         if (served.logEndOffset() > partition.last().baseOffset()) {
           roll(served.id(), partition.last().id(), "promoted", null);
         }
+      }
+    }
+  }
+
+  /// Only a seal lets a mirrored log jump. The mirror repeats its change until one has.
+  private void rollForJump(PartitionId id) {
+    ServedPartition served = directory.served(id);
+    PartitionRecord partition = metadata.partition(id);
+    if (served != null && partition != null) {
+      long end = Math.max(served.highWatermark(), partition.last().baseOffset());
+      if (MirrorJump.nextBase(metadata, id, end) > end) {
+        roll(id, partition.last().id(), "the offsets of the mirror's source jump", null);
       }
     }
   }

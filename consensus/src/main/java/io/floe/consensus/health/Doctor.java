@@ -16,6 +16,7 @@ import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.mirror.MirrorPartition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -194,7 +195,8 @@ public final class Doctor {
             "add nodes; each partition gains replicas at its next segment roll");
       }
       checkAckQuorum(topic, id, partition.last().ackQuorum());
-      if (!partition.gaps().isEmpty()) {
+      if (partition.gaps().stream()
+          .anyMatch(gap -> !gap.reason().equals(MirrorPartition.GAP_REASON))) {
         found(
             Finding.Kind.FORCED_GAP,
             id,

@@ -281,7 +281,7 @@ public final class CommandCodec {
               SecurityCodec.versionOf(alter.set().keySet()),
               SecurityCodec.versionOf(alter.removed()));
       case SecurityCommand _ -> MetadataCodec.VERSION_8;
-      case MirrorCommand _ -> MetadataCodec.VERSION_13;
+      case MirrorCommand c -> MirrorCodec.versionOf(c.change());
       case SchemaCommand _ -> MetadataCodec.VERSION_12;
       case TieringCommand _ -> MetadataCodec.VERSION_11;
       case MetadataCommand.CommitRewrite commit when commit.object() != null ->

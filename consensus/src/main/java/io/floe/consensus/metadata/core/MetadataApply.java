@@ -40,6 +40,7 @@ import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.mirror.MirrorPartition;
 import io.floe.model.schema.SchemaChange;
 import io.floe.model.schema.SchemaLimits;
 import io.floe.model.schema.SchemaState;
@@ -96,7 +97,7 @@ final class MetadataApply {
               altered.group(), withChanges(state.groupConfigs(altered.group()), altered.changes()));
       case BrokerSettingsChanged changed -> draft.putBrokerSettings(changed.settings());
       case SegmentsSealedAndOpened sealed ->
-          sealed.applied().forEach(item -> sealedAndOpened(draft, item));
+          sealed.applied().forEach(item -> sealedAndOpened(draft, state, item));
       case SegmentSealingBegun begun ->
           sealingBegun(
               draft, begun.partition(), begun.segment(), begun.attempt(), begun.sealer(), begun);
@@ -300,16 +301,21 @@ final class MetadataApply {
             });
   }
 
-  private static void sealedAndOpened(Draft draft, SealedAndOpened item) {
+  private static void sealedAndOpened(Draft draft, MetadataState state, SealedAndOpened item) {
     SegmentState.Sealed sealed = item.sealed();
     SegmentRecord last = lastUnsealed(draft, item.partition(), item.segment(), item);
-    check(item.next().baseOffset() == sealed.endOffset(), CHAIN, item);
+    long end = sealed.endOffset();
+    long next = item.next().baseOffset();
+    check(next == MirrorJump.nextBase(state, item.partition(), end), CHAIN, item);
     check(
         sealed.endOffset() == last.baseOffset()
             || sealed.replicas().size() >= SealDecision.finalReplicasMin(draft.featureLevel, last),
         SEALED_REPLICATED,
         item);
-    succeed(draft, item, null);
+    succeed(
+        draft,
+        item,
+        next == end ? null : new ForcedGap(item.segment(), end, next, MirrorPartition.GAP_REASON));
   }
 
   private static void forceSealed(Draft draft, SegmentForceSealed forced) {

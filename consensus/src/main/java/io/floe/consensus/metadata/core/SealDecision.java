@@ -48,7 +48,7 @@ final class SealDecision {
       return;
     }
     seen.add(item.partition());
-    applied.add(change(item, item.endOffset()));
+    applied.add(change(item, MirrorJump.nextBase(state, item.partition(), item.endOffset())));
   }
 
   private MetadataEvent.SealedAndOpened change(SealAndOpenItem item, long nextBaseOffset) {
