@@ -7,11 +7,15 @@ import static io.floe.multijvm.SourceKafka.client;
 import static io.floe.multijvm.SourceKafka.committed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.floe.cli.process.NodeProcess;
 import io.floe.multijvm.Commands.Result;
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.TestCluster;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -27,6 +32,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
@@ -167,6 +173,90 @@ final class MigrationMultiJvmTest {
     floe(back, "mirror promote back").ok();
     audit(back, 4 * PROGRESS);
     assertThat(audited).hasSize(4 * PROGRESS).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void threeNodesMirrorARestoredNodeAcrossItsOffsetGap() throws Exception {
+    String standby = formFloe();
+    String source = primary.bootstrap();
+    Path objects = Files.createDirectories(fixture.directory().resolve("objects"));
+    String[] tiering = {
+      "--set", "floe.tiering.url=" + objects.toUri(), "--set", "floe.tiering.interval=1s"
+    };
+    NodeProcess lost = primary.start(fixture.directory().resolve("lost"), tiering);
+    for (String topic : List.of("busy", "idle")) {
+      floe(
+              source,
+              "topic create " + topic + " -c remote.storage.enable=true -c min.insync.replicas=1")
+          .ok();
+    }
+    try (var producer = SourceKafka.producer(source)) {
+      for (String topic : List.of("busy", "busy", "busy", "idle")) {
+        producer.send(new ProducerRecord<>(topic, "x".repeat(200_000))).get();
+      }
+    }
+    long seen = newestPoint(source);
+    eventually(() -> assertThat(newestPoint(source)).isGreaterThan(seen + 1));
+    lost.kill();
+    Path restored = fixture.directory().resolve("restored");
+    Commands.floe(
+            "",
+            "cluster",
+            "restore",
+            tiering[0],
+            tiering[1],
+            "--data-dir",
+            restored.toString(),
+            "--node-id",
+            "1",
+            "--accept-loss")
+        .ok();
+    primary.start(restored, tiering);
+    Commands.floe("after", "produce", "busy", "-b", source).ok();
+
+    // The rate holds the copy before the gap, after its first batch.
+    assertThat(
+            floe(standby, "mirror create old --topics busy --rate 1KiB --source " + source)
+                .ok()
+                .out())
+        .containsPattern("busy +1 +4 +-\\n");
+    eventually(
+        () ->
+            assertThat(floe(standby, "mirror status old").ok().out())
+                .containsPattern("busy +mirroring +1 +3 "));
+    floe(standby, "mirror alter old --topics busy|idle --rate 0").ok();
+    eventually(
+        () -> assertThat(floe(standby, "mirror verify old").ok().out()).contains("5 records"));
+    try (Admin admin = Admin.create(client(standby))) {
+      TopicPartitionInfo copy =
+          admin
+              .describeTopics(List.of("busy"))
+              .allTopicNames()
+              .get()
+              .get("busy")
+              .partitions()
+              .getFirst();
+      assertThat(copy.replicas()).hasSize(3);
+      cluster.kill(copy.leader().id());
+    }
+    Commands.floe("later", "produce", "busy", "-b", source).ok();
+    eventually(() -> floe(standby, "mirror promote old").ok());
+    for (String topic : List.of("busy", "idle")) {
+      assertThat(committed(standby, topic)).isEqualTo(committed(source, topic));
+      Commands.floe("promoted", "produce", topic, "-b", standby).ok();
+    }
+    assertThat(cluster.deaths()).isNull();
+  }
+
+  private static long newestPoint(String bootstrap) throws Exception {
+    return new JsonMapper()
+            .readTree(floe(bootstrap, "tiering status --json").ok().out())
+            .get("points")
+            .findValues("number")
+            .stream()
+            .mapToLong(JsonNode::asLong)
+            .max()
+            .orElse(0);
   }
 
   private static void awaitInSync(SourceKafka kafka) throws Exception {

@@ -10,13 +10,16 @@ import io.floe.cli.process.NodeProcess;
 import io.floe.multijvm.Commands.Result;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -28,7 +31,12 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -260,6 +268,112 @@ final class MirrorSourcesMultiJvmTest {
       assertThat(report.out()).containsPattern("sound +mirroring +1 +0 .* ago");
       assertThat(floe("mirror failover old --accept-loss").ok().out())
           .contains("failed over 4 topics");
+    }
+  }
+
+  @Test
+  void takesOldFormatsAThinnedOutLogAndTheBacklogOfAQueue() throws Exception {
+    String queues =
+        """
+        share.coordinator.state.topic.replication.factor=1
+        share.coordinator.state.topic.min.isr=1
+        share.coordinator.state.topic.num.partitions=1
+        """;
+    try (SourceKafka kafka = SourceKafka.start(directory.resolve("kafka"), 1, queues)) {
+      startFloe();
+      for (String topic : List.of("aged", "tail", "rebuilt")) {
+        kafka.create(topic, 1, "cleanup.policy=compact");
+      }
+      kafka.create("jobs", 1);
+      kafka.kill(1);
+      List<MemoryRecords> old = new ArrayList<>();
+      for (int magic : List.of(0, 1)) {
+        for (String codec : CODECS.subList(0, 4)) {
+          old.add(batch(magic, codec, 5L * old.size(), -1));
+        }
+      }
+      rewrite(kafka, "aged", old);
+      rewrite(kafka, "tail", List.of(batch(2, "none", 0, 0)));
+      Files.createFile(segment(kafka, "tail").resolveSibling("%020d.log".formatted(5)));
+      rewrite(kafka, "rebuilt", List.of(batch(2, "none", 0, 0)));
+      kafka.launch(1);
+      kafka.awaitBrokers();
+      send(kafka, "rebuilt", 2);
+      send(kafka, "jobs", 10);
+      eventually(
+          () ->
+              kafka
+                  .admin()
+                  .alterShareGroupOffsets("workers", Map.of(new TopicPartition("jobs", 0), 4L))
+                  .all()
+                  .get());
+      floe("mirror create old --source " + kafka.bootstrap() + " --topics .*").ok();
+      awaitCopy(kafka, "rebuilt");
+      awaitStatus("floe mirror verify old tail");
+
+      // A new replica after a compaction has the keys of the second epoch only in the third.
+      floe("mirror pause old").ok();
+      kafka.kill(1);
+      int copiedEpoch = -1;
+      for (RecordBatch batch :
+          MemoryRecords.readableRecords(
+                  ByteBuffer.wrap(Files.readAllBytes(segment(kafka, "rebuilt"))))
+              .batches()) {
+        copiedEpoch = batch.partitionLeaderEpoch();
+      }
+      assertThat(copiedEpoch).isPositive();
+      rewrite(
+          kafka, "rebuilt", List.of(batch(2, "none", 0, 0), batch(2, "none", 4, copiedEpoch + 1)));
+      kafka.launch(1);
+      kafka.awaitBrokers();
+      floe("mirror resume old").ok();
+      awaitStatus("floe mirror verify old rebuilt");
+      assertThat(floe("mirror promote old").err()).contains("floe mirror verify old rebuilt");
+
+      assertThat(floe("mirror verify old").ok().out()).contains("32 records");
+      assertThat(floe("mirror promote old").ok().out()).contains("promoted 4 topics");
+      assertThat(floe("consume jobs --share-group workers -n 1 --print offset").ok().out())
+          .isEqualTo("4\tvalue-4\n");
+      assertThat(floe("consume aged --from-beginning -n 16").ok().out()).hasLineCount(16);
+    }
+  }
+
+  /// Two records with the keys of [#send], at `offset` and after it.
+  private static MemoryRecords batch(int magic, String codec, long offset, int epoch) {
+    SimpleRecord[] records =
+        IntStream.range(0, 2)
+            .mapToObj(
+                i ->
+                    new SimpleRecord(
+                        1, ("key-" + i).getBytes(StandardCharsets.UTF_8), new byte[] {'v'}))
+            .toArray(SimpleRecord[]::new);
+    return MemoryRecords.withRecords(
+        (byte) magic,
+        offset,
+        Compression.of(codec).build(),
+        TimestampType.CREATE_TIME,
+        -1,
+        (short) -1,
+        -1,
+        epoch,
+        false,
+        records);
+  }
+
+  /// Replaces a stopped broker's log. Kafka rebuilds its indexes and epochs from the batches.
+  private static void rewrite(SourceKafka kafka, String topic, List<MemoryRecords> batches)
+      throws IOException {
+    Path segment = segment(kafka, topic);
+    try (Stream<Path> files = Files.list(segment.getParent())) {
+      for (Path file : files.filter(each -> !each.endsWith("partition.metadata")).toList()) {
+        Files.delete(file);
+      }
+    }
+    try (FileChannel file =
+        FileChannel.open(segment, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      for (MemoryRecords batch : batches) {
+        batch.writeFullyTo(file);
+      }
     }
   }
 

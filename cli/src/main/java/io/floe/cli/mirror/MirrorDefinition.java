@@ -124,8 +124,8 @@ final class MirrorDefinition {
       description = "Change what a mirror copies, or how it connects.",
       footer = {
         "",
-        "Topics that no longer match stay mirrored. An empty --exclude or",
-        "--source-profile removes it.",
+        "Topics that no longer match stay mirrored, and are listed. An empty",
+        "--exclude or --source-profile removes it.",
         "",
         "Examples:",
         "  floe mirror alter old --rate 20MiB",

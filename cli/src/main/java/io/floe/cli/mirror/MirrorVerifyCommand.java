@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
     footer = {
       "",
       "It also compares settings, group offsets and ACLs. The exit code is 1 if",
-      "anything differs.",
+      "anything differs, or if the copy lacks what the source had at the start.",
       "",
       "Examples:",
       "  floe mirror verify old",

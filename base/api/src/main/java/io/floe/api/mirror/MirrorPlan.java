@@ -16,8 +16,9 @@ public record MirrorPlan(
 
   /// A matching topic of the source.
   ///
-  /// @param offsets between the log starts and the ends, which is at least the number of records
-  /// @param sizeBytes of one replica; null if the source does not tell
+  /// @param offsets between the log starts and the ends, without the gaps of a restored source. It
+  ///   is at least the number of records
+  /// @param sizeBytes of one replica; null if the source does not tell, as for a tiered topic
   /// @param problem why it cannot be mirrored, or null
   /// @param notCopied settings that Floe refuses or ignores, each with the reason
   public record Topic(

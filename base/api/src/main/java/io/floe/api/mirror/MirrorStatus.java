@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 /// A mirror's settings and progress. A lag is null while it is unknown for some partition.
 ///
 /// @param state `mirroring`, `paused`, `failed` if any topic has, or `promoted` if all are
-/// @param lagRecords offsets that the source had at the last contact, and the copy lacks
+/// @param lagRecords offsets that the source had at the last contact, and the copy lacks. They
+///   include those behind an open transaction, and not the gap of a restored source
 /// @param lagSeconds the time since the copy last had everything that the source was known to have
 /// @param contactAgeSeconds the time since the source last answered, for the slowest partition
 /// @param problems what keeps the mirror from copying now

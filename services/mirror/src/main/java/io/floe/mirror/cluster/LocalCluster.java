@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
+import io.floe.api.group.GroupAdmin;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.mirror.MirrorException;
@@ -17,6 +18,7 @@ import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
 import io.floe.model.bytes.ByteReader;
 import io.floe.model.bytes.ByteWriter;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
@@ -48,12 +50,14 @@ import org.slf4j.LoggerFactory;
 ///   request   u8 1, text mirror                    response  a [NodeReport] as JSON
 ///             u8 2, uuid, i32 index, i64 offset              i64 log start, batches; nothing if it
 ///                                                            cannot be read here now
+///             u8 3, [ShareStarts] as JSON                    its response as JSON; since level 11
 /// ```
 ///
 /// Thread-safety: any thread. Errors: [MirrorException].
 public final class LocalCluster {
   private static final int REPORT = 1;
   private static final int READ = 2;
+  private static final int SHARE_STARTS = 3;
   private static final int READ_BYTES = 1 << 20;
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
@@ -61,6 +65,10 @@ public final class LocalCluster {
 
   private final LogService node;
   private final MirrorMetadata changes;
+
+  /// Held from the check of a mirror's version to the end of the write, so that a copy from before
+  /// a promotion's fence cannot follow the promotion's own.
+  private final Object shareStartsLock = new Object();
 
   /// Loaded on first use, since most nodes have no mirror.
   private static final class Json {
@@ -149,7 +157,7 @@ public final class LocalCluster {
                         .call(id, PeerService.MIRRORS, ByteBuffer.wrap(request), REPORT_TIMEOUT)));
     Map<PartitionId, PartitionProgress> partitions = new HashMap<>();
     Map<String, List<NodeId>> problems = new TreeMap<>();
-    SyncReport sync = SyncReport.EMPTY;
+    SyncReport sync = null;
     for (var call : calls.entrySet()) {
       NodeReport report = report(call.getValue());
       for (PartitionProgress each : report.partitions()) {
@@ -162,7 +170,7 @@ public final class LocalCluster {
       if (report.problem() != null) {
         problems.computeIfAbsent(report.problem(), _ -> new ArrayList<>()).add(call.getKey());
       }
-      sync = Objects.requireNonNullElse(report.sync(), sync);
+      sync = report.sync() == null ? sync : report.sync();
     }
     List<String> texts = new ArrayList<>();
     problems.forEach(
@@ -172,7 +180,7 @@ public final class LocalCluster {
                     + nodes.stream().map(NodeId::toString).collect(Collectors.joining(", "))
                     + ": "
                     + problem));
-    return new MirrorProgress(partitions, texts, sync);
+    return new MirrorProgress(partitions, texts, sync == null ? SyncReport.UNKNOWN : sync);
   }
 
   private static NodeReport report(CompletionStage<ByteBuffer> call) {
@@ -207,24 +215,68 @@ public final class LocalCluster {
     }
   }
 
+  /// Sends the request to the group's coordinator.
+  public ShareStarts.Response send(ShareStarts request) {
+    String tooEarly =
+        metadata().featureLevel().problem(FeatureLevel.RELEASE_0_4, "a copy of its start offsets");
+    GroupAdmin groups = node.groups().admin();
+    if (tooEarly != null || groups == null) {
+      return new ShareStarts.Response(
+          ShareStarts.Outcome.REFUSED,
+          Objects.toString(tooEarly, "this node has no groups"),
+          List.of());
+    }
+    NodeId coordinator = groups.coordinator(request.group());
+    if (coordinator == null) {
+      return ShareStarts.Response.failed("it has no coordinator here now");
+    }
+    try {
+      CompletionStage<ByteBuffer> call =
+          node.peers().call(coordinator, PeerService.MIRRORS, encode(request), READ_TIMEOUT);
+      return Json.MAPPER.readValue(bytes(await(call)), ShareStarts.Response.class);
+    } catch (CompletionException | IOException _) {
+      return ShareStarts.Response.failed("its coordinator here did not answer");
+    }
+  }
+
+  static ByteBuffer encode(ShareStarts request) throws IOException {
+    byte[] json = Json.MAPPER.writeValueAsBytes(request);
+    return ByteBuffer.allocate(1 + json.length).put((byte) SHARE_STARTS).put(json).flip();
+  }
+
+  static ByteBuffer encode(ShareStarts.Response response) throws IOException {
+    return ByteBuffer.wrap(Json.MAPPER.writeValueAsBytes(response));
+  }
+
+  private ShareStarts.Response applyHere(ShareStarts request) {
+    synchronized (shareStartsLock) {
+      return request.apply(metadata(), Objects.requireNonNull(node.groups().admin()));
+    }
+  }
+
   /// Answers the other nodes from now on.
   public void serve(Function<String, NodeReport> reports) {
     node.peers()
         .serve(
             PeerService.MIRRORS,
             (_, request, reply) -> {
-              ByteReader in = new ByteReader(bytes(request));
-              Thread.startVirtualThread(() -> reply.send(answer(in, reports)));
+              byte[] own = bytes(request);
+              Thread.startVirtualThread(() -> reply.send(answer(own, reports)));
             });
   }
 
-  private ByteBuffer answer(ByteReader in, Function<String, NodeReport> reports) {
+  private ByteBuffer answer(byte[] request, Function<String, NodeReport> reports) {
+    ByteReader in = new ByteReader(request);
     try {
       return switch (in.u8()) {
         case REPORT -> ByteBuffer.wrap(Json.MAPPER.writeValueAsBytes(reports.apply(in.text())));
         case READ ->
             readHere(
                 new PartitionId(new TopicId(new UUID(in.i64(), in.i64())), in.i32()), in.i64());
+        case SHARE_STARTS ->
+            encode(
+                applyHere(
+                    Json.MAPPER.readValue(request, 1, request.length - 1, ShareStarts.class)));
         default -> ByteBuffer.allocate(0);
       };
     } catch (IOException | RuntimeException e) {

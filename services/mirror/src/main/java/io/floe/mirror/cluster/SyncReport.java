@@ -17,6 +17,10 @@ public record SyncReport(
   public static final SyncReport EMPTY =
       new SyncReport(List.of(), List.of(), List.of(), Map.of(), List.of());
 
+  /// While no node has finished a pass, as after a change of the metadata leader.
+  static final SyncReport UNKNOWN =
+      EMPTY.failed("the source's topics, settings, group offsets and ACLs are not checked yet");
+
   /// What is known stays, since it matters most when the source is gone.
   public SyncReport failed(String problem) {
     return new SyncReport(

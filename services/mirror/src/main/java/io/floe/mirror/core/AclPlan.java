@@ -28,6 +28,8 @@ public record AclPlan(SortedSet<Acl> acls, List<String> notCopied) {
   private static final Set<ResourceType> COPIED_TYPES =
       EnumSet.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID);
 
+  public static final String NO_GRANTS = "all ALLOW ACLs: a DENY of the source cannot be copied";
+
   /// An ACL of the source.
   ///
   /// @param acl null if this release does not know one of its codes
@@ -60,7 +62,7 @@ public record AclPlan(SortedSet<Acl> acls, List<String> notCopied) {
     List<String> notes = new ArrayList<>(notCopied);
     if (lacksDeny) {
       acls.removeIf(acl -> acl.permission() == Permission.ALLOW);
-      notes.addFirst("all ALLOW ACLs: a DENY of the source cannot be copied");
+      notes.addFirst(NO_GRANTS);
     }
     return new AclPlan(acls, notes);
   }

@@ -8,9 +8,9 @@ import io.floe.model.batch.Compression;
 import io.floe.model.batch.InvalidBatchException;
 import io.floe.model.batch.RecordCursor;
 import io.floe.model.batch.SharedReaders;
+import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.mirror.MirrorLimits;
-import io.floe.model.mirror.MirrorPartition;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,15 +24,22 @@ import org.jspecify.annotations.Nullable;
 /// Turns a fetch response into contiguous plain batches with the same offsets (M1, M2).
 ///
 /// Markers, aborted batches and offsets without a batch become empty batches. The other batches
-/// lose their producer, and keep their records untouched unless they must be repacked.
+/// lose their producer, and keep their records untouched unless they must be repacked. The copies
+/// end at a gap over which the log can jump.
 ///
 /// Thread-safety: none; one instance converts one response.
 final class BatchConverter {
+  static final long NO_JUMP = -1;
+
+  private static final String TOO_WIDE =
+      "leaves a gap of more than 2^42 offsets; to pass it, this cluster needs feature level 11";
   private static final int TRANSACTIONAL = 0x10;
   private static final int DELETE_HORIZON = 0x40;
   private static final short ABORT = 0;
 
   private final MirrorRules rules;
+  private final boolean mayJump;
+  private final LegacyMessages legacy;
   private final FetchedBatches fetched;
   private final ByteBuffer bytes;
   private final PriorityQueue<FetchedBatches.Abort> aborts =
@@ -48,51 +55,87 @@ final class BatchConverter {
 
   private int epoch;
 
+  private long jumpOffset = NO_JUMP;
+
   /// A batch to append.
   ///
   /// @param batch at position 0
   /// @param skippedTo above 0 if it covers offsets that the source has deleted, up to this one
   record Copy(ByteBuffer batch, int sourceEpoch, long skippedTo) {}
 
+  /// @param jumpOffset where the log is to continue after the copies, or [#NO_JUMP]
   /// @param fault what is wrong with the batch after the copies, or null
-  record Result(List<Copy> copies, long endOffset, @Nullable String fault) {}
+  record Result(List<Copy> copies, long endOffset, long jumpOffset, @Nullable String fault) {}
 
-  private BatchConverter(FetchedBatches fetched, long offset, MirrorRules rules) {
+  private BatchConverter(FetchedBatches fetched, long offset, boolean mayJump, MirrorRules rules) {
     this.rules = rules;
     this.fetched = fetched;
+    this.mayJump = mayJump;
     bytes = fetched.batches();
     aborts.addAll(fetched.aborts());
     copied = offset;
     read = offset;
+    legacy = new LegacyMessages(offset, batch -> add(batch, false));
   }
 
   /// @param offset that was fetched
-  static Result convert(FetchedBatches fetched, long offset, MirrorRules rules) {
-    return new BatchConverter(fetched, offset, rules).convert();
+  /// @param mayJump whether the log can jump over a wide gap
+  static Result convert(FetchedBatches fetched, long offset, boolean mayJump, MirrorRules rules) {
+    return new BatchConverter(fetched, offset, mayJump, rules).convert();
   }
 
-  /// Covers offsets that the source has deleted.
-  static List<Copy> skip(long from, long to) {
+  /// Passes offsets at which the source has no batch.
+  ///
+  /// @param areDeleted whether they may have had records
+  static Result pass(long from, long to, int epoch, boolean areDeleted, boolean mayJump) {
     List<Copy> copies = new ArrayList<>();
-    cover(from, to, batch -> copies.add(new Copy(batch, MirrorPartition.Epoch.UNKNOWN, to)));
-    return copies;
+    boolean jumps = isJump(from, to, mayJump);
+    if (!jumps && to - from > MirrorLimits.GAP_MAX) {
+      return new Result(
+          copies, from, NO_JUMP, "the source continues at offset " + to + ", which " + TOO_WIDE);
+    }
+    long end = jumps ? from + 1 : to;
+    cover(from, end, batch -> copies.add(new Copy(batch, epoch, areDeleted ? to : 0)));
+    return new Result(copies, end, jumps ? to : NO_JUMP, null);
+  }
+
+  /// The first offset of a gap is covered. That keeps the log start, and begins the gap's epoch.
+  private static boolean isJump(long from, long to, boolean mayJump) {
+    return mayJump && to - from > MirrorLimits.JUMP_MIN && to <= MetadataLimits.FORCED_BASE_MAX;
   }
 
   private Result convert() {
     String fault = null;
-    int at = bytes.position();
     try {
-      while (isWhole(at)) {
-        int sizeBytes = BatchHeader.sizeBytes(bytes, at);
-        add(bytes.slice(at, sizeBytes), at == bytes.position());
-        at += sizeBytes;
+      try {
+        addAll();
+      } finally {
+        // The messages before a damaged one are sound.
+        legacy.flush();
       }
-      read = copies.isEmpty() ? read : rules.coveredEnd(read, fetched.highWatermark());
+      read =
+          copies.isEmpty() || jumpOffset != NO_JUMP
+              ? read
+              : rules.coveredEnd(read, fetched.highWatermark());
     } catch (InvalidBatchException | CodecUnavailableException e) {
       fault = "the source's batch at offset " + read + " cannot be copied: " + e.getMessage();
     }
     coverTo(read);
-    return new Result(copies, copied, fault);
+    return new Result(copies, copied, jumpOffset, fault);
+  }
+
+  private void addAll() {
+    int at = bytes.position();
+    while (jumpOffset == NO_JUMP && isWhole(at)) {
+      ByteBuffer batch = bytes.slice(at, BatchHeader.sizeBytes(bytes, at));
+      if (LegacyMessages.isLegacy(batch, 0)) {
+        legacy.add(batch);
+      } else {
+        legacy.flush();
+        add(batch, at == bytes.position());
+      }
+      at += batch.capacity();
+    }
   }
 
   private boolean isWhole(int at) {
@@ -100,9 +143,11 @@ final class BatchConverter {
     if (available <= BatchHeader.MAGIC) {
       return false;
     }
+    if (LegacyMessages.isLegacy(bytes, at)) {
+      return LegacyMessages.sizeBytes(bytes, at) <= available;
+    }
     if (BatchHeader.magic(bytes, at) != BatchHeader.MAGIC_V2) {
-      throw new InvalidBatchException(
-          "magic", BatchHeader.magic(bytes, at), "must be 2; older formats are not supported");
+      throw new InvalidBatchException("magic", BatchHeader.magic(bytes, at), "must be 0 to 2");
     }
     int sizeBytes = BatchHeader.sizeBytes(bytes, at);
     requireSize(sizeBytes);
@@ -116,6 +161,10 @@ final class BatchConverter {
   }
 
   private void add(ByteBuffer batch, boolean isFirst) {
+    if (jumpOffset != NO_JUMP) {
+      return;
+    }
+    requireSize(batch.limit());
     BatchValidation.Refused damage =
         BatchValidation.checkIntegrity(batch, 0, TopicConfigs.BATCH_BYTES_MAX);
     if (damage != null) {
@@ -130,9 +179,9 @@ final class BatchConverter {
         || (base < read && !isFirst)) {
       throw new InvalidBatchException("base offset", base, "is out of order");
     }
-    if (base - copied > MirrorLimits.GAP_MAX) {
-      throw new InvalidBatchException(
-          "base offset", base, "leaves a gap of more than 2^42 offsets");
+    boolean jumps = isJump(read, base, mayJump);
+    if (!jumps && base - copied > MirrorLimits.GAP_MAX) {
+      throw new InvalidBatchException("base offset", base, TOO_WIDE);
     }
     boolean isVisible = isVisible(batch);
     if (BatchHeader.epoch(batch, 0) != epoch) {
@@ -140,6 +189,11 @@ final class BatchConverter {
       // anywhere.
       coverTo(read);
       epoch = BatchHeader.epoch(batch, 0);
+    }
+    if (jumps) {
+      jumpOffset = base;
+      read++;
+      return;
     }
     if (isVisible) {
       copy(batch, base);

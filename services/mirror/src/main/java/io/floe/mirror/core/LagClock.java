@@ -16,15 +16,22 @@ public final class LagClock {
   private final List<Sample> samples = new ArrayList<>();
   private long sourceEnd = -1;
   private long contactNanos;
+  private long lastLocalEnd = -1;
+  private long advancedNanos;
 
   private record Sample(long endOffset, long nanos) {}
 
   public LagClock(long nowNanos) {
     contactNanos = nowNanos;
+    advancedNanos = nowNanos;
   }
 
   public synchronized void observed(long end, long localEnd, long nowNanos) {
     contactNanos = nowNanos;
+    if (localEnd != lastLocalEnd || localEnd >= end) {
+      lastLocalEnd = localEnd;
+      advancedNanos = nowNanos;
+    }
     dropReached(localEnd);
     if (end > sourceEnd && end > localEnd) {
       if (samples.size() == SAMPLES_MAX) {
@@ -56,6 +63,16 @@ public final class LagClock {
 
   public synchronized long contactAgeNanos(long nowNanos) {
     return Math.max(0, nowNanos - contactNanos);
+  }
+
+  /// The time since the source last answered and the copy had advanced, or had nothing to copy.
+  public synchronized long stalledNanos(long nowNanos) {
+    return Math.max(0, nowNanos - advancedNanos);
+  }
+
+  /// Copying begins again. The time in which it was paused or had failed is no stall.
+  public synchronized void resumed(long nowNanos) {
+    advancedNanos = nowNanos;
   }
 
   public synchronized long lagNanos(long localEnd, long nowNanos) {

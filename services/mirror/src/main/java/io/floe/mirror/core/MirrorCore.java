@@ -2,7 +2,6 @@ package io.floe.mirror.core;
 
 import io.floe.mirror.core.BatchConverter.Copy;
 import io.floe.model.batch.BatchHeader;
-import io.floe.model.mirror.MirrorLimits;
 import io.floe.model.mirror.MirrorPartition;
 import io.floe.model.mirror.MirrorPartition.Epoch;
 import java.nio.ByteBuffer;
@@ -14,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 ///   UNCHECKED ──the last copied epoch reaches the copy's end──▶ COPYING
 ///   UNCHECKED ──only an older epoch does──▶ PROBING ──its last batch has that epoch or a later──▶ COPYING
 ///   COPYING, PROBING ──offset out of range──▶ LOCATING ──the source begins at or after it──▶ COPYING
+///   PROBING ──compaction may have removed that batch, and a verification is required──▶ COPYING
+///   COPYING ──nothing at the position──▶ TAIL ──nor at the last offset, and the same──▶ COPYING
+///   COPYING ──a jump is proposed──▶ UNCHECKED, until the log has jumped
 ///   any ──new source leader, any error, a failed append──▶ UNCHECKED
 ///   any ──truncation, a lasting fault──▶ FAILED
 /// ```
@@ -35,6 +37,9 @@ public final class MirrorCore {
   /// A batch may have been damaged on its way.
   private static final int READS_OF_A_FAULT = 3;
 
+  /// Fetches that must find nothing below the source's end before its last offset is fetched.
+  private static final int READS_OF_NOTHING = 4;
+
   /// What the core needs from its node.
   public interface Host {
     MirrorPartition stored();
@@ -44,6 +49,20 @@ public final class MirrorCore {
 
     /// Answered by [MirrorCore#appended].
     void append(ByteBuffer batch);
+
+    /// Whether the metadata lets the log jump over a gap.
+    boolean mayJump();
+
+    boolean isCompacted();
+
+    /// Whether an offset for which the source returns nothing can have lost its batch to
+    /// compaction. Not if the source may be reading it from remote storage, which can look the
+    /// same.
+    boolean mayLackBatches();
+
+    /// Proposes a `MirrorChange.RequireVerification`. Answered by [MirrorCore#verificationRequired]
+    /// or [MirrorCore#verificationImpossible].
+    void requireVerification(String reason);
 
     /// Proposes a `MirrorChange.EpochStart`. Answered by [MirrorCore#epochProposed].
     void beginEpoch(Epoch expected, Epoch next, long skippedTo);
@@ -70,6 +89,7 @@ public final class MirrorCore {
     UNCHECKED,
     PROBING,
     LOCATING,
+    TAIL,
     COPYING,
     FAILED
   }
@@ -89,9 +109,20 @@ public final class MirrorCore {
   private long requestNumber;
   private boolean isRequesting;
   private boolean isProposing;
+  private boolean isProposingJump;
   private boolean isBackingOff;
   private long backoffEndNanos;
   private int faults;
+  private int emptyReads;
+
+  /// The source's end, in the phase TAIL.
+  private long tailEnd;
+
+  /// Where the log is to jump once the window is drained.
+  private long jumpOffset = BatchConverter.NO_JUMP;
+
+  /// What follows once a verification is required, unless a reset comes first.
+  private @Nullable Runnable unproven;
 
   public MirrorCore(Host host, MirrorRules rules) {
     this.host = host;
@@ -101,6 +132,11 @@ public final class MirrorCore {
   /// The source's epoch against which the copy was checked, or [#NO_LEADER].
   public int checkedEpoch() {
     return phase == Phase.COPYING ? leaderEpoch : NO_LEADER;
+  }
+
+  /// The offset from which it fetches next, once it is checked.
+  public long position() {
+    return position;
   }
 
   /// Whether it will have a request as soon as the node has answered.
@@ -128,13 +164,19 @@ public final class MirrorCore {
   public @Nullable Request next(long nowNanos) {
     isBackingOff &= nowNanos - backoffEndNanos < 0;
     advance();
-    if (leaderEpoch == NO_LEADER || isRequesting || isBackingOff || isBusy()) {
+    if (leaderEpoch == NO_LEADER
+        || isRequesting
+        || isBackingOff
+        || isBusy()
+        || isProposing
+        || jumpOffset != BatchConverter.NO_JUMP) {
       return null;
     }
     return switch (phase) {
       case UNCHECKED -> check();
       case PROBING -> request(Kind.FETCH, position - 1);
       case LOCATING -> request(Kind.LOG_START, 0);
+      case TAIL -> request(Kind.FETCH, tailEnd - 1);
       case COPYING -> request(Kind.FETCH, position);
       case FAILED -> null;
     };
@@ -143,6 +185,11 @@ public final class MirrorCore {
   private @Nullable Request check() {
     long end = window.isDrained() && !isProposing ? host.logEnd() : -1;
     if (end < 0) {
+      return null;
+    }
+    if (host.stored().continuation(end) > end) {
+      // The change makes the leader roll, which it may have been unable to do.
+      proposeJump(host.stored().latest().offset());
       return null;
     }
     position = end;
@@ -195,34 +242,128 @@ public final class MirrorCore {
   public void fetched(Request request, FetchedBatches response, Runnable release, long nowNanos) {
     if (!answers(request)) {
       release.run();
+    } else if (!response.batches().hasRemaining()) {
+      release.run();
     } else if (phase == Phase.PROBING) {
       probe(response.batches());
       release.run();
+    } else if (phase == Phase.TAIL) {
+      phase = Phase.COPYING;
+      emptyReads = 0;
+      release.run();
     } else {
-      BatchConverter.Result result = BatchConverter.convert(response, position, rules);
-      faults = result.endOffset() > position ? 0 : faults;
-      position = result.endOffset();
-      window.add(result.copies(), release);
+      BatchConverter.Result result =
+          BatchConverter.convert(response, position, host.mayJump(), rules);
+      accept(result, release);
       if (result.fault() != null && result.copies().isEmpty()) {
         fault(result.fault(), nowNanos);
       }
-      advance();
     }
   }
 
+  private void accept(BatchConverter.Result result, Runnable release) {
+    faults = result.endOffset() > position ? 0 : faults;
+    emptyReads = 0;
+    position = result.endOffset();
+    jumpOffset = result.jumpOffset();
+    window.add(result.copies(), release);
+    advance();
+  }
+
   private void probe(ByteBuffer batches) {
-    if (batches.remaining() < BatchHeader.SIZE_BYTES) {
+    int at = batches.position();
+    boolean isLegacy =
+        batches.remaining() > BatchHeader.MAGIC && LegacyMessages.isLegacy(batches, at);
+    if (!isLegacy && batches.remaining() < BatchHeader.SIZE_BYTES) {
       return;
     }
-    int at = batches.position();
-    if (BatchHeader.baseOffset(batches, at) < position
-        && BatchHeader.epoch(batches, at) >= lastEpoch) {
+    int epoch = isLegacy ? Epoch.UNKNOWN : BatchHeader.epoch(batches, at);
+    if (epoch == lastEpoch
+        || (epoch > lastEpoch && BatchHeader.baseOffset(batches, at) < position)) {
       phase = Phase.COPYING;
+    } else if (epoch > lastEpoch && host.isCompacted()) {
+      continueWithoutLastBatch();
     } else {
       fail(
           "the source has lost its epoch %s, from which offset %s was copied"
               .formatted(lastEpoch, position - 1),
           true);
+    }
+  }
+
+  /// A replica that was rebuilt after a compaction knows only the epochs of the remaining batches.
+  private void continueWithoutLastBatch() {
+    continueUnproven(
+        "the source has neither its epoch %s nor a batch at offset %s"
+            .formatted(lastEpoch, position - 1),
+        () -> {});
+  }
+
+  private void continueUnproven(String reason, Runnable then) {
+    emptyReads = 0;
+    if (rules.verifiesWithoutProof()) {
+      unproven = then;
+      isProposing = true;
+      host.requireVerification(reason);
+    } else {
+      phase = Phase.COPYING;
+      then.run();
+    }
+  }
+
+  public void verificationRequired(boolean isCommitted, long nowNanos) {
+    Runnable then = unproven;
+    unproven = null;
+    isProposing = false;
+    if (then != null && isCommitted) {
+      phase = Phase.COPYING;
+      then.run();
+    } else {
+      reset();
+      backOff(nowNanos);
+    }
+  }
+
+  /// The cluster cannot record the need for a verification yet. The topic can be resumed once it
+  /// can.
+  public void verificationImpossible(String reason) {
+    isProposing = false;
+    fail(reason, false);
+  }
+
+  /// Takes a response to [Kind#FETCH] that has no batch, although the request was below the
+  /// source's end, and neither a size limit, a quota nor an open transaction has held one back.
+  ///
+  /// Before 4.0, Kafka's cleaner can remove a log's last batch (KAFKA-17076).
+  public void foundNothing(Request request, long sourceEnd, long nowNanos) {
+    if (!answers(request)) {
+      return;
+    }
+    if (phase == Phase.TAIL && sourceEnd != tailEnd) {
+      reset();
+    } else if (++emptyReads < READS_OF_NOTHING || !host.mayLackBatches()) {
+      backOff(nowNanos);
+    } else if (phase == Phase.PROBING) {
+      continueWithoutLastBatch();
+    } else if (phase == Phase.TAIL) {
+      // The leader's epoch is at least that of the removed batches, so it ends after them.
+      continueUnproven(
+          "the source returns no batch for offsets %s to %s".formatted(position, sourceEnd - 1),
+          () -> pass(sourceEnd, leaderEpoch, false));
+    } else {
+      phase = Phase.TAIL;
+      tailEnd = sourceEnd;
+    }
+  }
+
+  private void pass(long to, int epoch, boolean areDeleted) {
+    BatchConverter.Result result =
+        BatchConverter.pass(position, to, epoch, areDeleted, host.mayJump());
+    if (result.fault() == null) {
+      phase = Phase.COPYING;
+      accept(result, () -> {});
+    } else {
+      fail(result.fault(), false);
     }
   }
 
@@ -260,15 +401,8 @@ public final class MirrorCore {
       // A new leader's high watermark may lag. Only the epochs can prove truncation.
       reset();
       backOff(nowNanos);
-    } else if (logStart - position > MirrorLimits.GAP_MAX) {
-      fail(
-          "the source begins at offset %s, more than 2^42 after the copy's end".formatted(logStart),
-          false);
     } else {
-      window.add(BatchConverter.skip(position, logStart), () -> {});
-      position = logStart;
-      phase = Phase.COPYING;
-      advance();
+      pass(logStart, Epoch.UNKNOWN, true);
     }
   }
 
@@ -294,14 +428,22 @@ public final class MirrorCore {
   public void epochProposed(long nowNanos) {
     isProposing = false;
     Copy first = window.first();
-    if (first != null && needsEpoch(first, host.stored())) {
+    // After a jump is committed, the leader still has to roll.
+    if (isProposingJump || (first != null && needsEpoch(first, host.stored()))) {
+      isProposingJump = false;
       backOff(nowNanos);
     }
     advance();
   }
 
   private void advance() {
-    if (!isBusy() || isProposing || isBackingOff) {
+    if (isProposing || isBackingOff) {
+      return;
+    }
+    if (!isBusy()) {
+      if (jumpOffset != BatchConverter.NO_JUMP && window.isDrained()) {
+        proposeJump(jumpOffset);
+      }
       return;
     }
     MirrorPartition stored = host.stored();
@@ -318,6 +460,14 @@ public final class MirrorCore {
     }
   }
 
+  private void proposeJump(long offset) {
+    reset();
+    isProposing = true;
+    isProposingJump = true;
+    Epoch latest = host.stored().latest();
+    host.beginEpoch(latest, new Epoch(latest.number(), offset), 0);
+  }
+
   private static boolean needsEpoch(Copy copy, MirrorPartition stored) {
     return copy.sourceEpoch() != stored.latest().number() || copy.skippedTo() > stored.skippedTo();
   }
@@ -326,6 +476,9 @@ public final class MirrorCore {
   private void reset() {
     phase = phase == Phase.FAILED ? Phase.FAILED : Phase.UNCHECKED;
     window.dropQueued();
+    jumpOffset = BatchConverter.NO_JUMP;
+    unproven = null;
+    emptyReads = 0;
     requestNumber++;
     isRequesting = false;
   }

@@ -29,6 +29,11 @@ public interface MirrorRules {
     return true;
   }
 
+  /// Whether a copy that continues without proof must be verified before its promotion.
+  default boolean verifiesWithoutProof() {
+    return true;
+  }
+
   default boolean copiesBrokerDefaults() {
     return true;
   }

@@ -7,6 +7,7 @@ import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -45,6 +46,11 @@ public record SettingsPlan(PSortedMap<String, String> configs, List<String> notC
             String problem = rules.problem(name, setting.value());
             if (problem == null) {
               configs.put(name, rules.normalized(name, setting.value()));
+              if (exceedsBatchLimit(name, setting.value())) {
+                notCopied.add(
+                    text
+                        + ": Floe takes batches of at most 16 MiB, and a larger one stops the topic's copy");
+              }
             } else {
               notCopied.add(problem);
             }
@@ -58,6 +64,22 @@ public record SettingsPlan(PSortedMap<String, String> configs, List<String> notC
       configs.put(TopicConfigs.RETENTION_BYTES.name(), "-1");
     }
     return new SettingsPlan(TreePMap.from(configs), notCopied);
+  }
+
+  private static boolean exceedsBatchLimit(String name, String validValue) {
+    return name.equals(TopicConfigs.MAX_MESSAGE_BYTES.name())
+        && Long.parseLong(validValue.strip()) > TopicConfigs.BATCH_BYTES_MAX;
+  }
+
+  /// Whether a topic with these settings keeps records in remote storage, in Kafka, Floe, Confluent
+  /// Server or Redpanda.
+  public static boolean isTiered(Map<String, Setting> source) {
+    return Stream.of(
+            TopicConfigs.REMOTE_STORAGE_ENABLE.name(),
+            "confluent.tier.enable",
+            "redpanda.remote.read")
+        .map(source::get)
+        .anyMatch(setting -> setting != null && Boolean.parseBoolean(setting.value().strip()));
   }
 
   /// Kafka's default of 1 GiB would only slow this cluster's starts and repairs.

@@ -24,7 +24,8 @@ public final class TombstoneWatch {
   private record Sample(long millis, List<Long> sourceEnds) {}
 
   public static boolean isInDoubt(TopicRecord topic, MirrorTopic mirrored, long nowMillis) {
-    return topic.isCompacted() && nowMillis - mirrored.completeMillis() > window(topic);
+    return mirrored.needsVerification()
+        || (topic.isCompacted() && nowMillis - mirrored.completeMillis() > window(topic));
   }
 
   /// Whether the stored time is old enough to be advanced. Only a verification ends a doubt.

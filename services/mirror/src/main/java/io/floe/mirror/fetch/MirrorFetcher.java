@@ -47,6 +47,7 @@ public final class MirrorFetcher {
   private final LocalCluster cluster;
   private final SourceProfiles profiles;
   private final FetchMemory memory;
+  private final SourceFacts facts;
   private final long trimNanos;
   private final Thread thread;
   private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
@@ -80,6 +81,7 @@ public final class MirrorFetcher {
     this.cluster = cluster;
     this.profiles = profiles;
     this.memory = memory;
+    facts = new SourceFacts(() -> Source.open(profiles, cluster.mirror(name).spec()));
     trimNanos = trimInterval.toNanos();
     thread = Thread.ofPlatform().daemon().name("floe-mirror-" + name).unstarted(this::run);
   }
@@ -260,7 +262,11 @@ public final class MirrorFetcher {
   private void activate(List<PartitionCopy> next, boolean mayBeResumed) {
     Set<PartitionCopy> stopped = new HashSet<>(active);
     for (PartitionCopy copy : next) {
-      if (!stopped.remove(copy) || mayBeResumed) {
+      boolean isNew = !stopped.remove(copy);
+      if (isNew) {
+        copy.resumed();
+      }
+      if (isNew || mayBeResumed) {
         copy.core.retry();
       }
     }
@@ -319,6 +325,29 @@ public final class MirrorFetcher {
     public void beginEpoch(PartitionCopy copy, MirrorChange.EpochStart start) {
       epochStarts.put(copy, start);
       wake();
+    }
+
+    @Override
+    public SourceFacts facts() {
+      return facts;
+    }
+
+    @Override
+    public void requireVerification(PartitionCopy copy, String reason) {
+      LOG.atWarn()
+          .addKeyValue("mirror", name)
+          .addKeyValue("topic", copy.name.topic())
+          .addKeyValue("partition", copy.name.partition())
+          .addKeyValue("cause", reason)
+          .log("the mirror assumes a compaction at the source, and the topic needs a verification");
+      var _ =
+          cluster
+              .propose(new MirrorChange.RequireVerification(copy.topic.id()), false)
+              .whenCompleteAsync(
+                  (result, _) ->
+                      copy.core.verificationRequired(
+                          result instanceof AdminResult.Done, System.nanoTime()),
+                  this);
     }
 
     /// If the proposal is lost, the core finds the fault again.

@@ -3,12 +3,19 @@ package io.floe.mirror.fetch;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.PartitionLog;
 import io.floe.mirror.cluster.PartitionProgress;
+import io.floe.mirror.core.FetchWait;
 import io.floe.mirror.core.LagClock;
 import io.floe.mirror.core.MirrorCore;
 import io.floe.mirror.core.MirrorRules;
 import io.floe.model.batch.BatchHeader;
+import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.OffsetGaps;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.TopicRecord;
 import io.floe.model.mirror.MirrorChange;
+import io.floe.model.mirror.MirrorLimits;
 import io.floe.model.mirror.MirrorPartition;
 import io.floe.model.mirror.MirrorPartition.Epoch;
 import io.floe.model.mirror.MirrorTopic;
@@ -27,11 +34,19 @@ import org.jspecify.annotations.Nullable;
 final class PartitionCopy implements MirrorCore.Host {
   private static final long OPEN_TRANSACTION_NANOS = Duration.ofSeconds(30).toNanos();
 
+  /// Of other partitions' responses, after which a partition is fetched alone.
+  private static final int MISSES_MAX = 3;
+
   final PartitionLog log;
   final TopicPartition name;
   final Uuid sourceId;
   final MirrorTopic topic;
   final MirrorCore core = new MirrorCore(this, MirrorRules.SAFE);
+
+  final FetchWait wait = new FetchWait();
+
+  /// How often it was fetched without the other partitions of its broker.
+  int ownFetches;
 
   private final Fetcher fetcher;
   private final LagClock lag = new LagClock(System.nanoTime());
@@ -39,8 +54,10 @@ final class PartitionCopy implements MirrorCore.Host {
   private boolean isConfirming;
   private long sourceStart;
   private long stableEnd = -1;
+  private long sourceEnd = -1;
   private long openSinceNanos;
   private boolean hasOpenTransaction;
+
   private volatile int checkedEpoch = MirrorCore.NO_LEADER;
   private volatile @Nullable String sourceProblem;
   private volatile @Nullable String localProblem;
@@ -48,6 +65,10 @@ final class PartitionCopy implements MirrorCore.Host {
   /// What a copy needs from its fetcher.
   interface Fetcher extends Executor {
     MetadataState metadata();
+
+    SourceFacts facts();
+
+    void requireVerification(PartitionCopy copy, String reason);
 
     void beginEpoch(PartitionCopy copy, MirrorChange.EpochStart start);
 
@@ -88,17 +109,54 @@ final class PartitionCopy implements MirrorCore.Host {
     }
     sourceStart = logStart;
     stableEnd = stable;
+    sourceEnd = highWatermark;
     hasOpenTransaction = stable < highWatermark;
+  }
+
+  void resumed() {
+    lag.resumed(System.nanoTime());
+  }
+
+  boolean isBehind(long offset) {
+    return offset < stableEnd;
+  }
+
+  /// A fetch of an offset below the stable end has found no batch in any partition.
+  void foundNothing(MirrorCore.Request request, long nowNanos) {
+    if (hasOpenTransaction) {
+      core.unchanged(request);
+    } else {
+      core.foundNothing(request, sourceEnd, nowNanos);
+    }
+  }
+
+  /// Whether only a fetch without other partitions can show that the source has no batch here.
+  boolean needsOwnFetch() {
+    return wait.misses() >= MISSES_MAX && mayLackBatches();
   }
 
   /// A fetch was answered, perhaps only by leaving the partition out.
   void contacted(long nowNanos) {
-    lag.observed(stableEnd, log.highWatermark(), nowNanos);
+    long end = log.highWatermark();
+    if (sourceEnd - end >= MirrorLimits.JUMP_MIN) {
+      fetcher.facts().refresh(topic.name());
+    }
+    // Records behind an open transaction are acknowledged too, and a failover loses them.
+    lag.observed(sourceEnd, end, nowNanos);
     checkedEpoch = core.checkedEpoch();
-    sourceProblem =
-        hasOpenTransaction && nowNanos - openSinceNanos > OPEN_TRANSACTION_NANOS
-            ? "it waits for an open transaction at the source, from offset " + stableEnd
-            : null;
+    sourceProblem = waitProblem(end, nowNanos);
+  }
+
+  private @Nullable String waitProblem(long end, long nowNanos) {
+    if (wait.misses() > 0 && wait.millis() >= FetchWait.MILLIS_MAX / 2) {
+      return ("the source returns no records at offset %s, although it ends at %s. If it reads them from"
+              + " remote storage, raise its remote.fetch.max.wait.ms; if its last offsets have no"
+              + " batch, write one record to the partition there")
+          .formatted(end, stableEnd);
+    }
+    return hasOpenTransaction && nowNanos - openSinceNanos > OPEN_TRANSACTION_NANOS
+        ? "it waits for an open transaction at the source, from offset " + stableEnd
+        : null;
   }
 
   /// The log start that follows the source's, or null if the log has it.
@@ -113,16 +171,26 @@ final class PartitionCopy implements MirrorCore.Host {
     int checked = checkedEpoch;
     long end = log.highWatermark();
     String local = localProblem;
+    long endAtSource = lag.sourceEnd();
+    OffsetGaps known = endAtSource - end < MirrorLimits.JUMP_MIN ? OffsetGaps.NONE : gaps();
     return new PartitionProgress(
         log.id().topic().value(),
         log.id().index(),
         leaderEpoch,
         end,
         checked,
-        lag.sourceEnd(),
+        known == null ? -1 : endAtSource,
         lag.lagNanos(end, nowNanos) / 1_000_000,
         lag.contactAgeNanos(nowNanos) / 1_000_000,
-        local == null ? sourceProblem : local);
+        local == null ? sourceProblem : local,
+        known == null ? 0 : Math.max(0, endAtSource - end) - known.count(end, endAtSource),
+        lag.stalledNanos(nowNanos) / 1_000_000);
+  }
+
+  /// Null while they are being read, and the lag is unknown.
+  private @Nullable OffsetGaps gaps() {
+    SourceFacts.Topic facts = fetcher.facts().of(topic.name());
+    return facts == null ? null : facts.gaps().getOrDefault(name.partition(), OffsetGaps.NONE);
   }
 
   @Override
@@ -167,6 +235,46 @@ final class PartitionCopy implements MirrorCore.Host {
     }
     fetcher.appended(result instanceof AppendResult.Acked ? records : 0);
     core.appended(sizeBytes, result instanceof AppendResult.Acked, System.nanoTime());
+  }
+
+  @Override
+  public boolean mayJump() {
+    MetadataState state = fetcher.metadata();
+    PartitionRecord partition = state.partition(log.id());
+    return state.featureLevel().isAtLeast(FeatureLevel.RELEASE_0_4)
+        && partition != null
+        && partition.gaps().size() < MetadataLimits.FORCED_GAPS_MAX;
+  }
+
+  @Override
+  public boolean isCompacted() {
+    TopicRecord record = fetcher.metadata().topic(topic.id());
+    return record != null && record.isCompacted();
+  }
+
+  @Override
+  public boolean mayLackBatches() {
+    if (!isCompacted() || !fetcher.metadata().featureLevel().isAtLeast(FeatureLevel.RELEASE_0_4)) {
+      return false;
+    }
+    fetcher.facts().refresh(topic.name());
+    SourceFacts.Topic facts = fetcher.facts().of(topic.name());
+    return facts != null && facts.mayLackBatches();
+  }
+
+  @Override
+  public void requireVerification(String reason) {
+    String tooEarly =
+        fetcher
+            .metadata()
+            .featureLevel()
+            .problem(FeatureLevel.RELEASE_0_4, "to continue, the mirror");
+    if (tooEarly == null) {
+      fetcher.requireVerification(this, reason);
+    } else {
+      fetcher.execute(
+          () -> core.verificationImpossible(reason + ", as after a compaction; " + tooEarly));
+    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.floe.mirror.fetch;
 
+import io.floe.mirror.core.FetchWait;
 import io.floe.mirror.core.FetchedBatches;
 import io.floe.mirror.core.MirrorCore;
 import io.floe.mirror.core.MirrorCore.Kind;
@@ -7,6 +8,7 @@ import io.floe.mirror.core.MirrorCore.Request;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,11 +48,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: belongs to the fetcher's thread.
 final class SourceBroker {
-  private static final int WAIT_MILLIS = 250;
-
   /// While a partition is left out, a long wait would delay its next fetch.
   private static final int BUSY_WAIT_MILLIS = 5;
 
+  /// The other partitions get this multiple of the time that a fetch of one alone has taken.
+  private static final int SHARED_TIME_FACTOR = 4;
+
+  private static final long SHARED_NANOS_MIN = 1_000_000_000;
   private static final int PARTITION_BYTES_MIN = 1 << 20;
 
   final Node node;
@@ -61,6 +65,7 @@ final class SourceBroker {
   private final Map<TopicPartition, Asked> asked = new LinkedHashMap<>();
   private FetchMemory.@Nullable Lease lease;
   private int rotation;
+  private long nextOwnFetchNanos = System.nanoTime();
 
   /// What the brokers of one fetcher share.
   ///
@@ -71,6 +76,11 @@ final class SourceBroker {
       RateLimit rate,
       LongAdder fetchedBytes,
       Runnable onStale) {}
+
+  /// A fetch in flight.
+  ///
+  /// @param isOwn whether it has only one partition, to find out if the source has a batch there
+  private record Sent(FetchMemory.Lease memory, long nanos, int waitMillis, boolean isOwn) {}
 
   private record Asked(PartitionCopy copy, Request request) {}
 
@@ -196,7 +206,19 @@ final class SourceBroker {
     return all.stream().collect(Collectors.groupingBy(each -> each.copy().name.topic()));
   }
 
-  private void fetch(List<Asked> fetches, boolean isBusy, long sentNanos) {
+  private void fetch(List<Asked> due, boolean isBusy, long sentNanos) {
+    Optional<Asked> own =
+        due.size() == 1 || sentNanos - nextOwnFetchNanos < 0
+            ? Optional.empty()
+            : due.stream()
+                .filter(each -> each.copy().needsOwnFetch())
+                .min(Comparator.comparingInt(each -> each.copy().ownFetches));
+    own.ifPresent(each -> each.copy().ownFetches++);
+    List<Asked> fetches = own.map(List::of).orElse(due);
+    int waitMillis =
+        isBusy && own.isEmpty()
+            ? BUSY_WAIT_MILLIS
+            : fetches.stream().mapToInt(each -> each.copy().wait.millis()).max().orElseThrow();
     int bytes = shared.rate().fetchBytes(shared.memory().fetchBytes());
     FetchMemory.Lease reserved = shared.memory().reserve(bytes);
     if (reserved == null) {
@@ -220,18 +242,17 @@ final class SourceBroker {
     FetchSessionHandler.FetchRequestData data = builder.build();
     short version = data.canUseTopicIds() ? ApiKeys.FETCH.latestVersion() : (short) 12;
     FetchRequest.Builder request =
-        FetchRequest.Builder.forConsumer(
-                version, isBusy ? BUSY_WAIT_MILLIS : WAIT_MILLIS, 1, data.toSend())
+        FetchRequest.Builder.forConsumer(version, waitMillis, 1, data.toSend())
             .isolationLevel(IsolationLevel.READ_COMMITTED)
             .setMaxBytes(bytes)
             .metadata(data.metadata())
             .removed(data.toForget())
             .replaced(data.toReplace());
-    ask(fetches, request, (response, now) -> fetched(response, reserved, sentNanos, now));
+    Sent sent = new Sent(reserved, sentNanos, waitMillis, own.isPresent());
+    ask(fetches, request, (response, now) -> fetched(response, sent, now));
   }
 
-  private void fetched(
-      ClientResponse response, FetchMemory.Lease memory, long sentNanos, long nowNanos) {
+  private void fetched(ClientResponse response, Sent sent, long nowNanos) {
     FetchResponse body = (FetchResponse) response.responseBody();
     short version = response.requestHeader().apiVersion();
     if (!session.handleResponse(body, version)) {
@@ -240,14 +261,29 @@ final class SourceBroker {
     }
     var parts = body.responseData(session.sessionTopicNames(), version);
     long bytes = parts.values().stream().mapToLong(FetchResponse::recordsSize).sum();
-    memory.resize(bytes);
+    sent.memory().resize(bytes);
     shared.fetchedBytes().add(bytes);
-    shared.rate().charge(bytes, sentNanos);
+    shared.rate().charge(bytes, sent.nanos());
     rotation = body.sessionId() == FetchMetadata.INVALID_SESSION_ID ? -1 : 0;
-    parts.forEach((name, part) -> fetched(name, part, memory, nowNanos));
+    long tookNanos = nowNanos - sent.nanos();
+    if (sent.isOwn()) {
+      nextOwnFetchNanos = nowNanos + Math.max(SHARED_NANOS_MIN, SHARED_TIME_FACTOR * tookNanos);
+    }
+    parts.forEach((name, part) -> fetched(name, part, sent.memory(), nowNanos));
+    // The rest have no batch. A session also leaves out those of which nothing else has changed.
+    boolean hadTime = sent.waitMillis() >= FetchWait.MILLIS_MIN && body.throttleTimeMs() == 0;
+    boolean isEmpty = hadTime && bytes == 0;
+    boolean hasWaited = isEmpty || (hadTime && tookNanos / 1_000_000 >= sent.waitMillis());
     for (Asked each : asked.values()) {
-      each.copy().core.unchanged(each.request());
-      each.copy().contacted(nowNanos);
+      PartitionCopy copy = each.copy();
+      boolean isBehind = copy.isBehind(each.request().value());
+      copy.wait.missed(isBehind, hasWaited);
+      if (isBehind && isEmpty) {
+        copy.foundNothing(each.request(), nowNanos);
+      } else {
+        copy.core.unchanged(each.request());
+      }
+      copy.contacted(nowNanos);
     }
     asked.clear();
   }
@@ -261,20 +297,25 @@ final class SourceBroker {
     if (each == null) {
       return;
     }
+    ByteBuffer batches = ((MemoryRecords) FetchResponse.recordsOrFail(part)).buffer();
+    PartitionCopy copy = each.copy();
+    copy.observed(part.logStartOffset(), part.lastStableOffset(), part.highWatermark(), nowNanos);
+    if (!batches.hasRemaining()) {
+      asked.put(name, each);
+      return;
+    }
     List<FetchedBatches.Abort> aborts =
         part.abortedTransactions() == null
             ? List.of()
             : part.abortedTransactions().stream()
                 .map(abort -> new FetchedBatches.Abort(abort.producerId(), abort.firstOffset()))
                 .toList();
-    ByteBuffer batches = ((MemoryRecords) FetchResponse.recordsOrFail(part)).buffer();
-    PartitionCopy copy = each.copy();
-    copy.observed(part.logStartOffset(), part.lastStableOffset(), part.highWatermark(), nowNanos);
     copy.core.fetched(
         each.request(),
         new FetchedBatches(batches, aborts, part.highWatermark()),
         memory.share(),
         nowNanos);
+    copy.wait.found(copy.isBehind(copy.core.position()));
     copy.contacted(nowNanos);
   }
 

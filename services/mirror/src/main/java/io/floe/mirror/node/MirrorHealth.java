@@ -9,9 +9,11 @@ import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
 import io.floe.mirror.cluster.PartitionProgress;
 import io.floe.mirror.cluster.SyncReport;
+import io.floe.mirror.core.TombstoneWatch;
 import io.floe.mirror.fetch.FetchMemory;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.TopicRecord;
 import io.floe.model.mirror.MirrorState;
 import io.floe.model.mirror.MirrorTopic;
 import java.util.ArrayList;
@@ -39,10 +41,12 @@ record MirrorHealth(
     workers.forEach(
         (name, own) -> {
           List<PartitionProgress> progress = own.fetcher().progress();
-          sink.value(
-              Metric.MIRROR_LAG_RECORDS,
-              (double) progress.stream().mapToLong(PartitionProgress::lagRecords).sum(),
-              name);
+          if (progress.stream().allMatch(each -> each.sourceEnd() >= 0)) {
+            sink.value(
+                Metric.MIRROR_LAG_RECORDS,
+                (double) progress.stream().mapToLong(PartitionProgress::lagRecords).sum(),
+                name);
+          }
           sink.value(
               Metric.MIRROR_LAG_SECONDS,
               progress.stream().mapToLong(PartitionProgress::lagMillis).max().orElse(0) / 1e3,
@@ -57,13 +61,15 @@ record MirrorHealth(
 
   @Override
   public List<Finding> findings() {
-    MirrorState state = metadata.get().mirrors();
+    MetadataState cluster = metadata.get();
+    MirrorState state = cluster.mirrors();
     List<Finding> findings = new ArrayList<>();
     workers.forEach(
         (name, own) -> {
           SyncReport sync = own.sync().report();
           if (sync != null) {
             ofMirror(name, state.topicsOf(name), sync, findings);
+            unverified(name, cluster, findings);
           }
           behind(name, state, own.fetcher().progress(), findings);
         });
@@ -125,15 +131,61 @@ record MirrorHealth(
     }
   }
 
-  private static void behind(
+  private static void unverified(String name, MetadataState state, List<Finding> findings) {
+    List<MirrorTopic> inDoubt = new ArrayList<>();
+    for (MirrorTopic topic : state.mirrors().topicsOf(name)) {
+      TopicRecord record = state.topic(topic.id());
+      if (record != null
+          && topic.status() == MirrorTopic.Status.MIRRORING
+          && TombstoneWatch.isInDoubt(record, topic, System.currentTimeMillis())) {
+        inDoubt.add(topic);
+      }
+    }
+    if (!inDoubt.isEmpty()) {
+      findings.add(
+          finding(
+              Severity.WARN,
+              "MIRROR_UNVERIFIED",
+              "mirror %s cannot tell whether its copy of %s equals the compacted source"
+                  .formatted(name, names(inDoubt.stream().map(MirrorTopic::name).toList())),
+              "run 'floe mirror verify " + name + "'"));
+    }
+  }
+
+  static void behind(
       String name, MirrorState state, List<PartitionProgress> progress, List<Finding> findings) {
     List<PartitionName> late = new ArrayList<>();
+    List<PartitionName> stalled = new ArrayList<>();
+    String cause = null;
     for (PartitionProgress each : progress) {
-      MirrorTopic topic =
-          each.lagMillis() > BEHIND_MILLIS ? state.mirrored(new TopicId(each.topic())) : null;
-      if (topic != null && topic.status() == MirrorTopic.Status.MIRRORING) {
+      MirrorTopic topic = state.mirrored(new TopicId(each.topic()));
+      if (topic == null || topic.status() != MirrorTopic.Status.MIRRORING) {
+        continue;
+      }
+      if (each.lagMillis() > BEHIND_MILLIS) {
         late.add(new PartitionName(topic.name(), each.index()));
       }
+      if (each.hasStalled()) {
+        stalled.add(new PartitionName(topic.name(), each.index()));
+        cause = cause == null ? each.problem() : cause;
+      }
+    }
+    if (!stalled.isEmpty()) {
+      findings.add(
+          new Finding(
+              Severity.WARN,
+              "MIRROR_STALLED",
+              List.of(),
+              stalled.size(),
+              stalled.stream().limit(NAMES_MAX).toList(),
+              shortened(
+                  "mirror "
+                      + name
+                      + " has made no progress for a minute"
+                      + (cause == null ? "" : ": " + cause)),
+              "see 'floe mirror status "
+                  + name
+                  + "'; if it names no cause, raise the mirror's --rate"));
     }
     if (!late.isEmpty()) {
       findings.add(
@@ -144,7 +196,8 @@ record MirrorHealth(
               late.size(),
               late.stream().limit(NAMES_MAX).toList(),
               "mirror " + name + " is more than a minute behind its source",
-              "this is expected during the first copy; otherwise see 'floe mirror status "
+              (stalled.isEmpty() ? "this is expected during the first copy; otherwise " : "")
+                  + "see 'floe mirror status "
                   + name
                   + "'"));
     }
@@ -157,7 +210,10 @@ record MirrorHealth(
   }
 
   private static Finding finding(Severity severity, String kind, String what, String advice) {
-    String text = what.length() > TEXT_LENGTH_MAX ? what.substring(0, TEXT_LENGTH_MAX) + "…" : what;
-    return new Finding(severity, kind, List.of(), 0, List.of(), text, advice);
+    return new Finding(severity, kind, List.of(), 0, List.of(), shortened(what), advice);
+  }
+
+  private static String shortened(String text) {
+    return text.length() > TEXT_LENGTH_MAX ? text.substring(0, TEXT_LENGTH_MAX) + "…" : text;
   }
 }

@@ -114,7 +114,7 @@ final class NodeMirrors implements Mirrors {
 
   private MirrorPlan plan(String name, MirrorSpec spec, boolean isDryRun) {
     try (Source source = Source.open(config.profiles(), spec)) {
-      return Planner.plan(cluster.metadata(), name, spec, source, isDryRun);
+      return Planner.plan(cluster, name, spec, config.replicationFactor(), source, isDryRun);
     }
   }
 
@@ -216,7 +216,7 @@ final class NodeMirrors implements Mirrors {
             .toList(),
         StatusView.bounded(obstacles),
         true,
-        StatusView.bounded(promoter.notCopied()),
+        validateOnly ? view.leftBehind(mirror) : StatusView.bounded(promoter.notCopied()),
         List.of());
   }
 
@@ -240,7 +240,7 @@ final class NodeMirrors implements Mirrors {
               selected.stream().map(before::topic).toList(),
               List.of(),
               false,
-              StatusView.bounded(sync.notCopied()),
+              before.leftBehind(cluster.mirror(name)),
               StatusView.bounded(sync.clampedGroups()));
         });
   }
@@ -272,7 +272,8 @@ final class NodeMirrors implements Mirrors {
                     config.profiles(),
                     config.syncInterval(),
                     cluster.mirror(name),
-                    selected);
+                    selected,
+                    topics.isEmpty());
             if (!validateOnly) {
               runs.put(nextRun++, run);
               threads.execute(run);

@@ -2,13 +2,17 @@ package io.floe.mirror.node;
 
 import io.floe.api.mirror.MirrorException;
 import io.floe.api.mirror.MirrorPlan;
+import io.floe.mirror.cluster.LocalCluster;
 import io.floe.mirror.core.AclPlan;
 import io.floe.mirror.core.MirrorRules;
 import io.floe.mirror.core.SettingsPlan;
 import io.floe.mirror.source.Source;
 import io.floe.mirror.source.SourceGroups;
-import io.floe.mirror.sync.TopicCopier;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.OffsetGaps;
+import io.floe.model.mirror.Mirror;
+import io.floe.model.mirror.MirrorLimits;
 import io.floe.model.mirror.MirrorSpec;
 import io.floe.model.mirror.MirrorTopic;
 import java.util.ArrayList;
@@ -16,11 +20,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Finds out what a mirror would copy, and names every right that it lacks.
 final class Planner {
@@ -28,7 +33,13 @@ final class Planner {
 
   /// Errors: [MirrorException].
   static MirrorPlan plan(
-      MetadataState state, String mirror, MirrorSpec spec, Source source, boolean isDryRun) {
+      LocalCluster cluster,
+      String mirror,
+      MirrorSpec spec,
+      int replicationFactor,
+      Source source,
+      boolean isDryRun) {
+    MetadataState state = cluster.metadata();
     String clusterId = source.clusterId();
     if (clusterId.equals(state.clusterId())) {
       throw new MirrorException(
@@ -51,36 +62,54 @@ final class Planner {
     Map<String, Integer> counts = new TreeMap<>();
     topics.values().forEach((name, topic) -> counts.put(name, topic.partitions()));
     var starts = source.offsets(counts, Source.Bound.START);
-    var ends = source.offsets(counts, Source.Bound.STABLE_END);
-    Map<String, Long> sizes = source.sizes();
-    Set<String> own =
-        state.mirrors().topicsOf(mirror).stream()
-            .map(MirrorTopic::name)
-            .collect(Collectors.toSet());
+    var ends = source.offsets(counts, Source.Bound.END);
+    Map<String, Long> sizes = source.sizes(counts);
+    SortedSet<String> groupNames = groups.names(Set.copyOf(names));
+    List<String> warnings = leftBehind(state, mirror, spec);
+    warnings.addAll(warnings(topics.values().values(), groupNames));
+    TopicAdmission admission = new TopicAdmission(cluster, mirror, replicationFactor);
     List<MirrorPlan.Topic> planned = new ArrayList<>();
     counts.forEach(
         (name, partitions) -> {
-          boolean hasLeaders = starts.containsKey(name) && ends.containsKey(name);
-          String problem = own.contains(name) ? null : TopicCopier.nameProblem(state, name);
+          SortedMap<String, SettingsPlan.Setting> values =
+              settings.values().getOrDefault(name, new TreeMap<>());
+          SettingsPlan plan = SettingsPlan.of(values, state.featureLevel(), MirrorRules.SAFE);
+          List<Source.Position> first = starts.get(name);
+          List<Source.Position> last = ends.get(name);
+          boolean hasLeaders = first != null && last != null;
+          String problem = admission.problem(name, partitions, plan);
+          boolean isTiered = SettingsPlan.isTiered(values);
+          if (isTiered && problem == null) {
+            warnings.add(
+                "topic "
+                    + name
+                    + " is tiered at the source, which does not tell its whole size; the copy has its remote"
+                    + " records too, and is not tiered unless you set remote.storage.enable");
+          }
           planned.add(
               new MirrorPlan.Topic(
                   name,
                   partitions,
-                  hasLeaders ? sum(ends.get(name)) - sum(starts.get(name)) : 0,
-                  sizes.get(name),
+                  first != null && last != null
+                      ? offsets(source, name, Source.isFloe(values), first, last)
+                      : 0,
+                  isTiered ? null : sizes.get(name),
                   hasLeaders || problem != null
                       ? problem
                       : "a partition has no leader at the source",
-                  SettingsPlan.of(
-                          settings.values().getOrDefault(name, new TreeMap<>()),
-                          state.featureLevel(),
-                          MirrorRules.SAFE)
-                      .notCopied()));
+                  plan.notCopied()));
         });
-    List<String> warnings = warnings(topics.values().values(), groups);
+    String tooEarly =
+        state.featureLevel().problem(FeatureLevel.RELEASE_0_4, "a copy of its start offsets");
+    if (tooEarly != null) {
+      for (String group : groups.shareGroupsIn(Set.copyOf(names)).keySet()) {
+        groupNames.remove(group);
+        warnings.add("not copied: share group " + group + ": " + tooEarly);
+      }
+    }
     AclPlan acls =
         spec.copiesAcls()
-            ? AclPlan.of(source.acls(), names, groups.offsets().keySet(), spec.groupFilter())
+            ? AclPlan.of(source.acls(), names, groups.names(Set.copyOf(names)), spec.groupFilter())
             : null;
     if (acls != null) {
       acls.notCopied().forEach(note -> warnings.add("not copied: " + note));
@@ -89,7 +118,7 @@ final class Planner {
         isDryRun,
         clusterId,
         planned,
-        List.copyOf(groups.offsets().keySet()),
+        List.copyOf(groupNames),
         acls == null ? null : acls.acls().size(),
         StatusView.bounded(warnings));
   }
@@ -102,13 +131,32 @@ final class Planner {
     }
   }
 
-  private static List<String> warnings(
-      Collection<Source.Topic> topics, SourceGroups.Listing groups) {
+  /// What a change of the mirror no longer names, and does not undo.
+  private static List<String> leftBehind(MetadataState state, String name, MirrorSpec spec) {
+    List<String> warnings = new ArrayList<>();
+    Predicate<String> matches = spec.topicFilter();
+    for (MirrorTopic topic : state.mirrors().topicsOf(name)) {
+      if (topic.isMirrored() && !matches.test(topic.name())) {
+        warnings.add("topic " + topic.name() + ": " + StatusView.unmatched(topic));
+      }
+    }
+    Mirror before = state.mirrors().mirrors().get(name);
+    if (before != null && !spec.copiesAcls() && !before.acls().isEmpty()) {
+      warnings.add("the ACLs that the mirror has added stay, and no longer follow the source");
+    }
+    if (before != null && !before.spec().groups().equals(spec.groups())) {
+      warnings.add(
+          "groups that no longer match keep their copied offsets, which no longer follow the source");
+    }
+    return warnings;
+  }
+
+  private static List<String> warnings(Collection<Source.Topic> topics, Set<String> groups) {
     List<String> warnings = new ArrayList<>();
     if (topics.isEmpty()) {
       warnings.add(
           "no topic matches; a pattern must match the whole name, and the source hides topics on which its user lacks Describe");
-    } else if (groups.offsets().isEmpty()) {
+    } else if (groups.isEmpty()) {
       warnings.add(
           "no group has offsets in these topics; the source hides groups on which its user lacks Describe");
     }
@@ -116,11 +164,25 @@ final class Planner {
       warnings.add(
           "the source has no topic ids, so a topic that is deleted and created again may go unnoticed");
     }
-    groups.shareGroups().forEach(group -> warnings.add("not copied: share group " + group));
     return warnings;
   }
 
-  private static long sum(@Nullable List<Source.Position> positions) {
-    return positions == null ? 0 : positions.stream().mapToLong(Source.Position::offset).sum();
+  /// Without the gaps that a restore has left in a Floe source.
+  private static long offsets(
+      Source source,
+      String topic,
+      boolean isFloe,
+      List<Source.Position> starts,
+      List<Source.Position> ends) {
+    boolean mayHaveGaps =
+        isFloe && ends.stream().anyMatch(end -> end.offset() >= MirrorLimits.JUMP_MIN);
+    Map<Integer, OffsetGaps> gaps = mayHaveGaps ? source.gaps(topic) : Map.of();
+    long offsets = 0;
+    for (int index = 0; index < starts.size(); index++) {
+      offsets +=
+          gaps.getOrDefault(index, OffsetGaps.NONE)
+              .count(starts.get(index).offset(), ends.get(index).offset());
+    }
+    return offsets;
   }
 }

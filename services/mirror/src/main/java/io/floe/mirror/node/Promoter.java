@@ -1,11 +1,13 @@
 package io.floe.mirror.node;
 
 import io.floe.api.admin.PartitionName;
+import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupPartition;
 import io.floe.api.mirror.MirrorException;
 import io.floe.mirror.cluster.LocalCluster;
 import io.floe.mirror.cluster.MirrorProgress;
 import io.floe.mirror.cluster.PartitionProgress;
+import io.floe.mirror.cluster.ShareStarts;
 import io.floe.mirror.core.AclPlan;
 import io.floe.mirror.core.MirrorCore;
 import io.floe.mirror.core.Promotion;
@@ -13,8 +15,10 @@ import io.floe.mirror.core.Promotion.Observation;
 import io.floe.mirror.core.TombstoneWatch;
 import io.floe.mirror.source.Source;
 import io.floe.mirror.source.SourceGroups;
+import io.floe.mirror.source.SourceShareGroups;
 import io.floe.mirror.sync.AclCopier;
 import io.floe.mirror.sync.GroupCopier;
+import io.floe.mirror.sync.ShareGroupCopier;
 import io.floe.mirror.sync.TopicCopier;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.MetadataState;
@@ -29,6 +33,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /// The steps of one [Promotion] against a real source.
@@ -44,7 +50,10 @@ final class Promoter implements Promotion.Host {
   private final Set<String> names;
   private final TopicCopier copier;
   private final List<String> notCopied = new ArrayList<>();
+
+  // As of the last observation.
   private Set<String> groupsOfMirror = Set.of();
+  private Map<String, SourceShareGroups.Group> shareGroups = Map.of();
 
   Promoter(
       LocalCluster cluster,
@@ -86,9 +95,10 @@ final class Promoter implements Promotion.Host {
   public Observation observe() {
     MetadataState state = cluster.metadata();
     Mirror mirror = cluster.mirror(name);
-    SourceGroups.Listing all =
-        source.groups().list(mirror.spec().groupFilter(), AclCopier.topicNames(state, mirror));
-    groupsOfMirror = all.offsets().keySet();
+    Set<String> ofMirror = AclCopier.topicNames(state, mirror);
+    SourceGroups.Listing all = source.groups().list(mirror.spec().groupFilter(), ofMirror);
+    groupsOfMirror = all.names(ofMirror);
+    shareGroups = all.shareGroupsIn(names);
     SourceGroups.Listing groups =
         new SourceGroups.Listing(
             all.offsetsIn(names), all.active(), all.shareGroups(), all.failures());
@@ -96,6 +106,19 @@ final class Promoter implements Promotion.Host {
     Map<String, Source.Topic> found = source.describe(names).values();
     Map<String, Integer> counts = new HashMap<>();
     found.forEach((topic, description) -> counts.put(topic, description.partitions()));
+    obstacles.addAll(source.shareGroups().obstacles(all.shareGroups(), counts));
+    Map<String, Map<GroupPartition, CommittedOffset>> offsets = new TreeMap<>(groups.offsets());
+    shareGroups.forEach(
+        (id, group) -> {
+          offsets.put(id, group.starts());
+          if (!group.starts().isEmpty()
+              && cluster
+                      .send(ShareStarts.of(name, mirror.version(), id, group.starts(), true))
+                      .outcome()
+                  == ShareStarts.Outcome.HAS_MEMBERS) {
+            obstacles.add(ShareGroupCopier.membersHere(id));
+          }
+        });
     MirrorProgress progress = cluster.progress(name);
     var stableEnds = source.offsets(counts, Source.Bound.STABLE_END);
     var ends = source.offsets(counts, Source.Bound.END);
@@ -124,7 +147,7 @@ final class Promoter implements Promotion.Host {
                 local == null ? MirrorCore.NO_LEADER : local.checkedEpoch()));
       }
     }
-    return new Observation(partitions, obstacles, groups.offsets());
+    return new Observation(partitions, obstacles, offsets);
   }
 
   @Override
@@ -161,11 +184,16 @@ final class Promoter implements Promotion.Host {
             each ->
                 ends.put(
                     new GroupPartition(each.name().topic(), each.name().index()), each.localEnd()));
-    GroupCopier.Result offsets =
-        new GroupCopier(cluster)
-            .copy(name, version, seen.offsets(), partition -> ends.getOrDefault(partition, -1L));
-    obstacles.addAll(offsets.problems());
-    notCopied.addAll(offsets.notCopied());
+    ToLongFunction<GroupPartition> localEnd = partition -> ends.getOrDefault(partition, -1L);
+    Map<String, Map<GroupPartition, CommittedOffset>> committed = new TreeMap<>(seen.offsets());
+    committed.keySet().removeAll(shareGroups.keySet());
+    for (GroupCopier.Result offsets :
+        List.of(
+            new GroupCopier(cluster).copy(name, version, committed, localEnd),
+            new ShareGroupCopier(cluster).copy(name, version, source, shareGroups, localEnd))) {
+      obstacles.addAll(offsets.problems());
+      notCopied.addAll(offsets.notCopied());
+    }
     if (mirror.spec().copiesAcls()) {
       AclPlan plan = AclCopier.plan(cluster.metadata(), mirror, source, groupsOfMirror);
       obstacles.addAll(AclCopier.apply(cluster, name, version, plan));

@@ -43,8 +43,41 @@ record StatusView(MetadataState state, MirrorProgress progress, long nowMillis) 
   }
 
   static String doubt(MirrorTopic topic) {
-    return "it was behind for longer than delete.retention.ms, and may lack tombstones: run 'floe mirror verify %s %s'"
+    return "%s: run 'floe mirror verify %s %s'"
+        .formatted(
+            topic.needsVerification()
+                ? "the mirror has passed offsets that the source seems to have compacted away"
+                : "it was behind for longer than delete.retention.ms, and may lack tombstones",
+            topic.mirror(),
+            topic.name());
+  }
+
+  static String unmatched(MirrorTopic topic) {
+    return "it no longer matches, but stays mirrored; to stop that, run 'floe topic delete %2$s' or 'floe mirror failover %1$s %2$s'"
         .formatted(topic.mirror(), topic.name());
+  }
+
+  /// Why a partition does not advance, or null.
+  static @Nullable String problem(PartitionProgress progress) {
+    return progress.problem() == null && progress.hasStalled()
+        ? "the copy has not advanced from offset %s for %s s"
+            .formatted(progress.endOffset(), progress.stalledMillis() / 1_000)
+        : progress.problem();
+  }
+
+  /// What a cut-over would leave behind, as far as the last pass over the source has shown.
+  List<String> leftBehind(Mirror mirror) {
+    List<String> notes = new ArrayList<>();
+    if (mirror.isPaused()) {
+      notes.add("whatever has changed since the mirror was paused, including group offsets");
+    }
+    progress
+        .sync()
+        .problems()
+        .forEach(
+            problem -> notes.add("group offsets, settings or ACLs may be outdated: " + problem));
+    notes.addAll(progress.sync().notCopied());
+    return bounded(notes);
   }
 
   MirrorStatus status(Mirror mirror) {
@@ -93,6 +126,10 @@ record StatusView(MetadataState state, MirrorProgress progress, long nowMillis) 
         && TombstoneWatch.isInDoubt(record, topic, nowMillis)) {
       problems.add(doubt(topic));
     }
+    Mirror mirror = state.mirrors().mirrors().get(topic.mirror());
+    if (mirror != null && topic.isMirrored() && !mirror.spec().topicFilter().test(topic.name())) {
+      problems.add(unmatched(topic));
+    }
     if (progress.sync().writtenAtSource().contains(topic.name())) {
       problems.add(
           "it was written at the source after its promotion, and those records are not copied");
@@ -105,10 +142,9 @@ record StatusView(MetadataState state, MirrorProgress progress, long nowMillis) 
                 .formatted(id.index(), stored.skippedFrom(), stored.skippedTo() - 1));
       }
       PartitionProgress reported = progress.partitions().get(id);
-      if (reported != null
-          && reported.problem() != null
-          && topic.status() == MirrorTopic.Status.MIRRORING) {
-        problems.add("partition " + id.index() + ": " + reported.problem());
+      String problem = reported == null ? "it has no leader here that answers" : problem(reported);
+      if (problem != null && topic.status() == MirrorTopic.Status.MIRRORING) {
+        problems.add("partition " + id.index() + ": " + problem);
       }
     }
     Lag lag = lag(List.of(topic));

@@ -1,9 +1,13 @@
 package io.floe.mirror.source;
 
 import io.floe.adminclient.ClientSettings;
+import io.floe.adminclient.RemoteException;
+import io.floe.adminclient.SegmentAdmin;
 import io.floe.api.mirror.MirrorException;
 import io.floe.mirror.core.AclPlan;
 import io.floe.mirror.core.SettingsPlan;
+import io.floe.model.metadata.OffsetGaps;
+import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.mirror.MirrorSpec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -49,6 +54,9 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 /// Thread-safety: any thread; every method blocks. Errors: [MirrorException].
 public final class Source implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 10_000;
+
+  /// For a client that does not keep its own timeout, as when its thread is stuck in a login.
+  private static final long DEADLINE_MILLIS = 6L * TIMEOUT_MILLIS;
 
   private final Admin admin;
   private final Map<String, Object> settings;
@@ -97,6 +105,10 @@ public final class Source implements AutoCloseable {
 
   public SourceGroups groups() {
     return new SourceGroups(admin);
+  }
+
+  public SourceShareGroups shareGroups() {
+    return new SourceShareGroups(admin);
   }
 
   public String clusterId() {
@@ -209,9 +221,36 @@ public final class Source implements AutoCloseable {
     return found;
   }
 
-  /// The bytes of the largest replica of each partition, by topic. Empty without Describe on the
-  /// cluster.
-  public Map<String, Long> sizes() {
+  /// Whether the settings are those of a topic in Floe.
+  public static boolean isFloe(Map<String, SettingsPlan.Setting> settings) {
+    return settings.containsKey(TopicConfigs.FLOE_DURABILITY.name());
+  }
+
+  /// Whether a topic with these settings can end with offsets for which a fetch returns nothing,
+  /// and nothing else explains such a response. Floe covers those offsets itself.
+  public static boolean mayLackBatches(Map<String, SettingsPlan.Setting> settings) {
+    SettingsPlan.Setting policy = settings.get(TopicConfigs.CLEANUP_POLICY.name());
+    return policy != null
+        && policy.value().contains("compact")
+        && !SettingsPlan.isTiered(settings)
+        && !isFloe(settings);
+  }
+
+  /// The gaps that restores and forced seals have left in a topic of a Floe source, by partition.
+  /// Empty if the source does not tell.
+  public Map<Integer, OffsetGaps> gaps(String topic) {
+    try {
+      return SegmentAdmin.over(admin).gaps(topic);
+    } catch (RemoteException _) {
+      return Map.of();
+    }
+  }
+
+  /// The bytes on the disk of each partition's largest replica, by topic. A topic is missing unless
+  /// all its partitions are known, which needs Describe on the cluster.
+  ///
+  /// @param partitions the number of each topic's
+  public Map<String, Long> sizes(Map<String, Integer> partitions) {
     Map<TopicPartition, Long> largest = new HashMap<>();
     try {
       List<Integer> brokers = get(admin.describeCluster().nodes()).stream().map(Node::id).toList();
@@ -231,7 +270,17 @@ public final class Source implements AutoCloseable {
       return Map.of();
     }
     Map<String, Long> sizes = new HashMap<>();
-    largest.forEach((partition, bytes) -> sizes.merge(partition.topic(), bytes, Long::sum));
+    partitions.forEach(
+        (topic, count) -> {
+          List<Long> known =
+              IntStream.range(0, count)
+                  .mapToObj(index -> largest.get(new TopicPartition(topic, index)))
+                  .filter(Objects::nonNull)
+                  .toList();
+          if (known.size() == count) {
+            sizes.put(topic, known.stream().mapToLong(Long::longValue).sum());
+          }
+        });
     return sizes;
   }
 
@@ -257,7 +306,9 @@ public final class Source implements AutoCloseable {
   /// Errors: the `KafkaException` with which the future has failed.
   static <T> T get(KafkaFuture<T> future) {
     try {
-      return future.get();
+      return future.get(DEADLINE_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (java.util.concurrent.TimeoutException e) {
+      throw unusable("use the source", "", new TimeoutException(e));
     } catch (ExecutionException e) {
       throw e.getCause() instanceof KafkaException known ? known : new KafkaException(e.getCause());
     } catch (InterruptedException _) {

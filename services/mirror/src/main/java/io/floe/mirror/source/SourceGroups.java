@@ -38,12 +38,23 @@ public final class SourceGroups {
   ///
   /// @param offsets of the groups that have any in the topics that were asked for
   /// @param active the groups with members, whatever they read
-  /// @param shareGroups whose progress no API reveals in full
+  /// @param shareGroups all, whatever they read
   public record Listing(
       SortedMap<String, Map<GroupPartition, CommittedOffset>> offsets,
       SortedSet<String> active,
-      List<String> shareGroups,
+      SortedMap<String, SourceShareGroups.Group> shareGroups,
       List<String> failures) {
+
+    /// The groups of any type that have a place in the topics that were asked for.
+    public SortedSet<String> names(Set<String> topics) {
+      SortedSet<String> names = new TreeSet<>(offsets.keySet());
+      names.addAll(shareGroupsIn(topics).keySet());
+      return names;
+    }
+
+    public SortedMap<String, SourceShareGroups.Group> shareGroupsIn(Set<String> topics) {
+      return SourceShareGroups.in(shareGroups, topics);
+    }
 
     /// The offsets in some of the topics.
     public SortedMap<String, Map<GroupPartition, CommittedOffset>> offsetsIn(Set<String> topics) {
@@ -66,7 +77,8 @@ public final class SourceGroups {
 
   public Listing list(Predicate<String> groups, Set<String> topics) {
     Listing listing =
-        new Listing(new TreeMap<>(), new TreeSet<>(), new ArrayList<>(), new ArrayList<>());
+        new Listing(new TreeMap<>(), new TreeSet<>(), new TreeMap<>(), new ArrayList<>());
+    List<String> shareNames = new ArrayList<>();
     List<String> names = new ArrayList<>();
     for (GroupListing group :
         Source.await("list the source's groups", "Describe on them", admin.listGroups().all())) {
@@ -74,7 +86,7 @@ public final class SourceGroups {
         continue;
       }
       if (group.type().orElse(null) == GroupType.SHARE) {
-        listing.shareGroups().add(group.groupId());
+        shareNames.add(group.groupId());
       } else {
         names.add(group.groupId());
         if (!group.groupState().map(IDLE::contains).orElse(false)) {
@@ -83,6 +95,7 @@ public final class SourceGroups {
       }
     }
     listing.offsets().putAll(offsets(names, topics, false, listing.failures()));
+    listing.shareGroups().putAll(new SourceShareGroups(admin).read(shareNames, listing.failures()));
     return listing;
   }
 

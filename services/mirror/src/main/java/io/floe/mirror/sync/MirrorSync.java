@@ -38,6 +38,7 @@ import org.slf4j.LoggerFactory;
 /// Thread-safety: the public methods may be called from any thread, and do not block.
 public final class MirrorSync {
   private static final Logger LOG = LoggerFactory.getLogger(MirrorSync.class);
+  private static final Duration PASS_TIME_MAX = Duration.ofMinutes(2);
 
   private final String name;
   private final LocalCluster cluster;
@@ -47,9 +48,13 @@ public final class MirrorSync {
   private final Semaphore wakeUps = new Semaphore(0);
   private volatile @Nullable SyncReport report;
 
+  /// When the pass that is under way began; null between passes.
+  private volatile @Nullable Long passNanos;
+
   // The following belong to the thread.
   private final TopicCopier topics;
   private final GroupCopier groups;
+  private final ShareGroupCopier shareGroups;
   private final TombstoneWatch tombstones = new TombstoneWatch();
   private @Nullable Source source;
   private @Nullable MirrorSpec connectedWith;
@@ -66,6 +71,7 @@ public final class MirrorSync {
     this.interval = interval;
     topics = new TopicCopier(cluster, replicationFactor);
     groups = new GroupCopier(cluster);
+    shareGroups = new ShareGroupCopier(cluster);
     thread = Thread.ofVirtual().name("floe-mirror-sync").unstarted(this::run);
   }
 
@@ -84,13 +90,20 @@ public final class MirrorSync {
 
   /// Null unless this node leads the metadata.
   public @Nullable SyncReport report() {
-    return report;
+    SyncReport last = report;
+    Long began = passNanos;
+    return began != null && System.nanoTime() - began > PASS_TIME_MAX.toNanos()
+        ? Objects.requireNonNullElse(last, SyncReport.EMPTY)
+            .failed("a pass over the source has not ended within two minutes")
+        : last;
   }
 
   private void run() {
     try {
       while (!Thread.currentThread().isInterrupted()) {
+        passNanos = System.nanoTime();
         tryPass();
+        passNanos = null;
         var _ = wakeUps.tryAcquire(interval.toNanos(), TimeUnit.NANOSECONDS);
         wakeUps.drainPermits();
       }
@@ -149,14 +162,9 @@ public final class MirrorSync {
     List<String> problems = new ArrayList<>();
     copied.problems().forEach((topic, problem) -> problems.add("topic " + topic + ": " + problem));
     List<String> notCopied = new ArrayList<>(copied.notCopied());
-    SourceGroups.Listing listing =
-        connected
-            .groups()
-            .list(mirror.spec().groupFilter(), AclCopier.topicNames(cluster.metadata(), mirror));
+    Set<String> names = AclCopier.topicNames(cluster.metadata(), mirror);
+    SourceGroups.Listing listing = connected.groups().list(mirror.spec().groupFilter(), names);
     problems.addAll(listing.failures());
-    listing
-        .shareGroups()
-        .forEach(group -> notCopied.add("group " + group + ": share groups are not copied"));
     MirrorProgress progress = cluster.progress(name);
     GroupCopier.Result offsets =
         groups.copy(
@@ -164,11 +172,21 @@ public final class MirrorSync {
             mirror.version(),
             listing.offsetsIn(copied.confirmed().keySet()),
             GroupCopier.ends(state, progress));
-    problems.addAll(offsets.problems());
-    notCopied.addAll(offsets.notCopied());
+    GroupCopier.Result starts =
+        shareGroups.copy(
+            name,
+            mirror.version(),
+            connected,
+            listing.shareGroupsIn(copied.confirmed().keySet()),
+            GroupCopier.ends(state, progress));
+    List<String> clamped = new ArrayList<>();
+    for (GroupCopier.Result each : List.of(offsets, starts)) {
+      problems.addAll(each.problems());
+      notCopied.addAll(each.notCopied());
+      clamped.addAll(each.clamped());
+    }
     if (mirror.spec().copiesAcls() && listing.failures().isEmpty()) {
-      AclPlan plan =
-          AclCopier.plan(cluster.metadata(), mirror, connected, listing.offsets().keySet());
+      AclPlan plan = AclCopier.plan(cluster.metadata(), mirror, connected, listing.names(names));
       problems.addAll(AclCopier.apply(cluster, name, mirror.version(), plan));
       notCopied.addAll(plan.notCopied());
     }
@@ -179,7 +197,7 @@ public final class MirrorSync {
         : new SyncReport(
             problems,
             notCopied,
-            offsets.clamped(),
+            clamped,
             copied.settingsNotCopied(),
             writtenAtSource(state, mirror));
   }

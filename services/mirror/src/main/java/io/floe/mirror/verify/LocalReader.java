@@ -3,6 +3,7 @@ package io.floe.mirror.verify;
 import io.floe.api.mirror.MirrorException;
 import io.floe.mirror.cluster.LocalCluster;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.PartitionRecord;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
@@ -58,7 +59,7 @@ final class LocalReader implements RecordReader {
                   record.value(),
                   RecordReader.headers(record.headers()));
         }
-      } else if (position >= endOffset) {
+      } else if (afterGaps(position) >= endOffset) {
         return null;
       } else if (batches.hasNext()) {
         RecordBatch batch = batches.next();
@@ -69,9 +70,15 @@ final class LocalReader implements RecordReader {
         isLogAppendTime = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
         records = batch.iterator();
       } else {
+        position = afterGaps(position);
         batches = MemoryRecords.readableRecords(read()).batches().iterator();
       }
     }
+  }
+
+  private long afterGaps(long offset) {
+    PartitionRecord partition = cluster.metadata().partition(id);
+    return partition == null ? offset : partition.afterGaps(offset);
   }
 
   private ByteBuffer read() {

@@ -2,6 +2,7 @@ package io.floe.mirror.verify;
 
 import io.floe.api.admin.PartitionName;
 import io.floe.api.mirror.MirrorException;
+import io.floe.mirror.core.FetchWait;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
@@ -24,22 +25,52 @@ final class SourceReader implements RecordReader, AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(200);
   private static final Duration STALL = Duration.ofSeconds(60);
 
-  private final KafkaConsumer<ByteBuffer, ByteBuffer> consumer;
+  /// After so long, a source that may lack batches is taken to have none.
+  private static final Duration NO_BATCH = Duration.ofSeconds(10);
+
+  /// A fetch that waits at the end of one partition delays the next partition.
+  private static final int WAIT_MILLIS_MIN = 10;
+
+  /// What a fetch may take beyond its wait before the wait is taken for too short.
+  private static final Duration SLACK = Duration.ofSeconds(2);
+
+  private final Map<String, Object> settings;
+  private KafkaConsumer<ByteBuffer, ByteBuffer> consumer;
+  private int waitMillis = WAIT_MILLIS_MIN;
   private TopicPartition partition = new TopicPartition("", 0);
+  private boolean mayLackBatches;
   private Iterator<ConsumerRecord<ByteBuffer, ByteBuffer>> polled = Collections.emptyIterator();
   private long endOffset;
 
   SourceReader(Map<String, Object> settings) {
+    this.settings = settings;
     settings.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
     settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
     settings.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
-    // A fetch that waits at the end of one partition delays the next partition.
-    settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 10);
-    consumer =
-        new KafkaConsumer<>(settings, new ByteBufferDeserializer(), new ByteBufferDeserializer());
+    consumer = connect(settings, waitMillis);
   }
 
-  void assign(PartitionName name) {
+  private static KafkaConsumer<ByteBuffer, ByteBuffer> connect(
+      Map<String, Object> settings, int waitMillis) {
+    settings.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, waitMillis);
+    return new KafkaConsumer<>(
+        settings, new ByteBufferDeserializer(), new ByteBufferDeserializer());
+  }
+
+  private void reconnect(int newWaitMillis) {
+    close();
+    waitMillis = newWaitMillis;
+    consumer = connect(settings, waitMillis);
+  }
+
+  /// Chooses the partition to read.
+  ///
+  /// @param mayLackBatches see `Source.mayLackBatches`
+  void assign(PartitionName name, boolean mayLackBatches) {
+    if (waitMillis > WAIT_MILLIS_MIN && !name.topic().equals(partition.topic())) {
+      reconnect(WAIT_MILLIS_MIN);
+    }
+    this.mayLackBatches = mayLackBatches;
     partition = new TopicPartition(name.topic(), name.index());
     consumer.assign(List.of(partition));
   }
@@ -62,6 +93,7 @@ final class SourceReader implements RecordReader, AutoCloseable {
   @Override
   public @Nullable Entry next() {
     long movedNanos = System.nanoTime();
+    long triedNanos = movedNanos;
     while (!polled.hasNext()) {
       long position = consumer.position(partition);
       if (position >= endOffset) {
@@ -72,9 +104,23 @@ final class SourceReader implements RecordReader, AutoCloseable {
       } catch (OffsetOutOfRangeException _) {
         throw new LogStartMoved();
       }
+      long now = System.nanoTime();
       if (consumer.position(partition) > position) {
-        movedNanos = System.nanoTime();
-      } else if (System.nanoTime() - movedNanos > STALL.toNanos()) {
+        movedNanos = now;
+        triedNanos = now;
+      } else if (mayLackBatches
+          && now - movedNanos > NO_BATCH.toNanos()
+          && stableEnd() >= endOffset) {
+        // A record that the copy has from here on shows as a difference.
+        endOffset = position;
+      } else if (waitMillis < FetchWait.MILLIS_MAX
+          && now - triedNanos > SLACK.plusMillis(waitMillis).toNanos()) {
+        // The source may cancel a read from remote storage when the wait ends.
+        reconnect(Math.clamp(4L * waitMillis, 2 * FetchWait.MILLIS_MIN, FetchWait.MILLIS_MAX));
+        consumer.assign(List.of(partition));
+        consumer.seek(partition, position);
+        triedNanos = System.nanoTime();
+      } else if (now - movedNanos > STALL.toNanos()) {
         throw new MirrorException(
             MirrorException.Reason.SOURCE_UNUSABLE,
             "the source does not serve offset " + position + " of " + partition);

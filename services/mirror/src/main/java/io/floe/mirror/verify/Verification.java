@@ -11,6 +11,7 @@ import io.floe.mirror.sync.TopicCopier;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.OffsetGaps;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.mirror.Mirror;
 import io.floe.model.mirror.MirrorChange;
@@ -22,8 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +41,10 @@ public final class Verification implements Runnable {
   /// The sync intervals that the metadata gets to follow the source.
   private static final int INTERVALS = 3;
 
+  /// The time that the copy gets to reach what the source had at the start. It is also Kafka's
+  /// default timeout of a transaction, behind which the copy waits.
+  private static final Duration CATCH_UP = Duration.ofSeconds(60);
+
   private static final int PROGRESS_TRIES = 60;
   private static final Duration PAUSE = Duration.ofMillis(500);
 
@@ -47,6 +54,7 @@ public final class Verification implements Runnable {
   private final Duration syncInterval;
   private final Mirror mirror;
   private final List<MirrorTopic> topics;
+  private final boolean isWholeMirror;
   private volatile long offsetsTotal;
   private volatile long offsetsDone;
   private volatile long records;
@@ -55,25 +63,44 @@ public final class Verification implements Runnable {
   private record Outcome(String state, @Nullable String detail) {}
 
   /// @param sourceEnd its last stable offset
-  private record Range(MirrorTopic topic, int index, long from, long localEnd, long sourceEnd) {
+  /// @param requiredEnd its high watermark when the run began
+  private record Range(
+      MirrorTopic topic, int index, long from, long localEnd, long sourceEnd, long requiredEnd) {
+    PartitionId id() {
+      return new PartitionId(topic.id(), index);
+    }
+
+    PartitionName name() {
+      return new PartitionName(topic.name(), index);
+    }
+
+    boolean isComplete() {
+      return localEnd >= requiredEnd;
+    }
+
     long to() {
       return Math.max(from, Math.min(localEnd, sourceEnd));
     }
   }
 
+  /// Prepares a run.
+  ///
+  /// @param isWholeMirror whether a matching topic that only the source has is a difference
   public Verification(
       long number,
       LocalCluster cluster,
       SourceProfiles profiles,
       Duration syncInterval,
       Mirror mirror,
-      List<MirrorTopic> topics) {
+      List<MirrorTopic> topics,
+      boolean isWholeMirror) {
     this.number = number;
     this.cluster = cluster;
     this.profiles = profiles;
     this.syncInterval = syncInterval;
     this.mirror = mirror;
     this.topics = List.copyOf(topics);
+    this.isWholeMirror = isWholeMirror;
   }
 
   public String mirror() {
@@ -136,17 +163,30 @@ public final class Verification implements Runnable {
     }
     long startedMillis = System.currentTimeMillis();
     List<Range> ranges = ranges(source);
-    offsetsTotal = ranges.stream().mapToLong(range -> range.to() - range.from()).sum();
+    offsetsTotal =
+        ranges.stream().mapToLong(range -> gaps(range).count(range.from(), range.to())).sum();
+    var settings = source.settings(found.values().keySet()).values();
     try (SourceReader reader = new SourceReader(source.clientSettings())) {
       for (Range range : ranges) {
+        reader.assign(
+            range.name(),
+            Source.mayLackBatches(settings.getOrDefault(range.topic().name(), new TreeMap<>())));
         String difference = compare(range, reader);
         if (difference != null) {
-          return new PartitionName(range.topic().name(), range.index()) + ": " + difference;
+          return range.name() + ": " + difference;
         }
       }
     }
     markComplete(ranges, startedMillis);
-    MetadataComparison metadata = new MetadataComparison(cluster, source, mirror.name(), topics);
+    for (Range range : ranges) {
+      if (!range.isComplete()) {
+        return "%s: the copy lacks offsets %s to %s, %s"
+            .formatted(
+                range.name(), range.localEnd(), range.requiredEnd() - 1, whyIncomplete(range));
+      }
+    }
+    MetadataComparison metadata =
+        new MetadataComparison(cluster, source, mirror.name(), topics, isWholeMirror);
     long deadline =
         System.nanoTime()
             + syncInterval.multipliedBy(INTERVALS).plus(PAUSE.multipliedBy(INTERVALS)).toNanos();
@@ -164,14 +204,21 @@ public final class Verification implements Runnable {
     MetadataState state = cluster.metadata();
     Map<String, Integer> counts = new HashMap<>();
     topics.forEach(topic -> counts.put(topic.name(), record(state, topic).partitions().size()));
+    var required = source.offsets(counts, Source.Bound.END);
     MirrorProgress progress = completeProgress(state);
+    long deadline = System.nanoTime() + CATCH_UP.toNanos();
+    while (isCatchingUp(progress, required) && System.nanoTime() - deadline < 0) {
+      LocalCluster.sleep(PAUSE);
+      progress = completeProgress(state);
+    }
     var starts = source.offsets(counts, Source.Bound.START);
     var ends = source.offsets(counts, Source.Bound.STABLE_END);
     List<Range> ranges = new ArrayList<>();
     for (MirrorTopic topic : topics) {
       List<Source.Position> first = starts.get(topic.name());
       List<Source.Position> last = ends.get(topic.name());
-      if (first == null || last == null) {
+      List<Source.Position> atStart = required.get(topic.name());
+      if (first == null || last == null || atStart == null) {
         throw new MirrorException(
             MirrorException.Reason.SOURCE_UNUSABLE,
             "a partition of topic " + topic.name() + " has no leader at the source");
@@ -183,10 +230,45 @@ public final class Verification implements Runnable {
                 index,
                 first.get(index).offset(),
                 progress.endOffset(new PartitionId(topic.id(), index)),
-                last.get(index).offset()));
+                last.get(index).offset(),
+                atStart.get(index).offset()));
       }
     }
     return ranges;
+  }
+
+  private boolean isCatchingUp(
+      MirrorProgress progress, Map<String, List<Source.Position>> required) {
+    for (MirrorTopic topic : topics) {
+      MirrorTopic now = cluster.metadata().mirrors().mirrored(topic.id());
+      List<Source.Position> ends = required.getOrDefault(topic.name(), List.of());
+      if (now != null
+          && now.status() == MirrorTopic.Status.MIRRORING
+          && IntStream.range(0, ends.size())
+              .anyMatch(
+                  index ->
+                      progress.endOffset(new PartitionId(topic.id(), index))
+                          < ends.get(index).offset())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private String whyIncomplete(Range range) {
+    MirrorTopic topic = cluster.metadata().mirrors().mirrored(range.topic().id());
+    if (topic != null && topic.status() != MirrorTopic.Status.MIRRORING) {
+      return topic.hasFailed()
+          ? "because the topic has failed: " + topic.reason()
+          : "because the topic is paused";
+    }
+    return range.sourceEnd() < range.requiredEnd() && range.localEnd() >= range.sourceEnd()
+        ? "because a transaction is open at the source"
+        : "which were not copied within a minute; see 'floe mirror status " + mirror.name() + "'";
+  }
+
+  private OffsetGaps gaps(Range range) {
+    return OffsetGaps.of(cluster.metadata().partition(range.id()));
   }
 
   private MirrorProgress completeProgress(MetadataState state) {
@@ -210,20 +292,22 @@ public final class Verification implements Runnable {
 
   private @Nullable String compare(Range range, SourceReader source) {
     long doneBefore = offsetsDone;
+    OffsetGaps gaps = gaps(range);
     String difference = null;
     if (range.from() < range.to()) {
-      source.assign(new PartitionName(range.topic().name(), range.index()));
       PartitionComparison comparison =
           new PartitionComparison(
               source,
-              new LocalReader(cluster, new PartitionId(range.topic().id(), range.index())),
+              new LocalReader(cluster, range.id()),
               PartitionComparison.KEYS_MAX,
-              offset -> offsetsDone = Math.max(offsetsDone, doneBefore + offset - range.from()));
+              offset ->
+                  offsetsDone =
+                      Math.max(offsetsDone, doneBefore + gaps.count(range.from(), offset)));
       difference = compare(range, source, comparison);
       long recordsBefore = records;
       records = recordsBefore + comparison.records();
     }
-    offsetsDone = doneBefore + range.to() - range.from();
+    offsetsDone = doneBefore + gaps.count(range.from(), range.to());
     return difference == null && range.localEnd() > range.sourceEnd()
         ? "it ends at offset %s here, and at %s at the source"
             .formatted(range.localEnd(), range.sourceEnd())
@@ -252,15 +336,18 @@ public final class Verification implements Runnable {
     return null;
   }
 
-  /// Ends the doubt about tombstones, for the topics that have reached what the source had.
+  /// Ends the doubts about the topics that were compared up to what the source had at the start.
   private void markComplete(List<Range> ranges, long startedMillis) {
-    MirrorProgress progress = cluster.progress(mirror.name());
     Set<TopicId> complete =
         topics.stream().map(MirrorTopic::id).collect(Collectors.toCollection(TreeSet::new));
-    for (Range range : ranges) {
-      if (progress.endOffset(new PartitionId(range.topic().id(), range.index()))
-          < range.sourceEnd()) {
-        complete.remove(range.topic().id());
+    ranges.stream()
+        .filter(range -> !range.isComplete())
+        .forEach(range -> complete.remove(range.topic().id()));
+    for (MirrorTopic topic : topics) {
+      if (topic.needsVerification() && complete.contains(topic.id())) {
+        var _ =
+            cluster.change(
+                new MirrorChange.Verified(topic.id(), topic.completeMillis(), startedMillis));
       }
     }
     var _ = cluster.change(new MirrorChange.MarkComplete(List.copyOf(complete), startedMillis));

@@ -72,7 +72,7 @@ final class BatchConverterTest {
   }
 
   private static BatchConverter.Result convert(long offset, ByteBuffer... batches) {
-    return BatchConverter.convert(fetched(List.of(), batches), offset, MirrorRules.SAFE);
+    return BatchConverter.convert(fetched(List.of(), batches), offset, false, MirrorRules.SAFE);
   }
 
   /// Each copy as `base-last@epoch` with the offsets of its records.
@@ -128,7 +128,7 @@ final class BatchConverterTest {
             marker(1, 4, false),
             inTransaction(1, 5),
             marker(1, 6, true));
-    assertThat(shapes(BatchConverter.convert(response, 0, MirrorRules.SAFE)))
+    assertThat(shapes(BatchConverter.convert(response, 0, false, MirrorRules.SAFE)))
         .containsExactly("0-0@0[0]", "1-4@0[]", "5-5@0[5]", "6-6@0[]");
   }
 
@@ -146,11 +146,21 @@ final class BatchConverterTest {
   }
 
   @Test
+  void coversOneOffsetOfAWideGapAndLeavesTheRestToAJump() {
+    long far = 10_000_000_000_000L;
+    FetchedBatches response = fetched(List.of(), plain(1, 0), plain(2, far), plain(2, far + 1));
+    BatchConverter.Result result = BatchConverter.convert(response, 0, true, MirrorRules.SAFE);
+    assertThat(shapes(result)).containsExactly("0-0@1[0]", "1-1@2[]");
+    assertThat(result.jumpOffset()).isEqualTo(far);
+    assertThat(result.fault()).isNull();
+  }
+
+  @Test
   void stopsBeforeABatchThatItCannotTrust() {
     Map<String, Consumer<ByteBuffer>> damages =
         Map.of(
             "checksum", batch -> batch.put(batch.limit() - 1, (byte) 9),
-            "older formats", batch -> batch.put(BatchHeader.MAGIC, (byte) 1),
+            "must be 0 to 2", batch -> batch.put(BatchHeader.MAGIC, (byte) 3),
             "16 MiB", batch -> batch.putInt(BatchHeader.LENGTH, 17 << 20),
             "out of order", batch -> batch.putLong(BatchHeader.BASE_OFFSET, 1L << 51),
             "is out of order", batch -> batch.putLong(BatchHeader.BASE_OFFSET, 0),

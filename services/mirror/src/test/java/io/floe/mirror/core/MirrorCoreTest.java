@@ -21,6 +21,29 @@ final class MirrorCoreTest implements MirrorCore.Host {
   private MirrorPartition stored = MirrorPartition.NEW.followedBy(new Epoch(3, 0));
   private long end = 10;
   private long now;
+  private boolean mayJump;
+  private boolean isCompacted;
+  private boolean mayLackBatches;
+
+  @Override
+  public boolean mayJump() {
+    return mayJump;
+  }
+
+  @Override
+  public boolean isCompacted() {
+    return isCompacted;
+  }
+
+  @Override
+  public boolean mayLackBatches() {
+    return mayLackBatches;
+  }
+
+  @Override
+  public void requireVerification(String reason) {
+    effects.add("verify: " + reason);
+  }
 
   @Override
   public MirrorPartition stored() {
@@ -91,6 +114,88 @@ final class MirrorCoreTest implements MirrorCore.Host {
     check(-1, -1);
     deliver(9, plain(4, 10));
     assertThat(effects.getFirst()).startsWith("diverged: the source has lost its epoch 3");
+  }
+
+  @Test
+  void aCompactedSourceThatHasForgottenTheEpochIsFollowedOnceAVerificationIsRequired() {
+    isCompacted = true;
+    check(2, 14);
+    deliver(9, plain(4, 14));
+    assertThat(effects)
+        .containsExactly(
+            "verify: the source has neither its epoch 3 nor a batch at offset 9", "release");
+    assertThat(core.next(now)).isNull();
+    core.verificationRequired(false, now);
+    check(2, 14);
+    deliver(9, plain(4, 14));
+    core.verificationRequired(true, now);
+    deliver(10, plain(4, 14));
+    assertThat(effects).endsWith("begin 4 at 10");
+  }
+
+  @Test
+  void anOlderEpochAtTheLastOffsetIsDivergenceEvenIfTheSourceIsCompacted() {
+    isCompacted = true;
+    check(2, 14);
+    deliver(9, plain(2, 11));
+    assertThat(effects.getFirst()).startsWith("diverged");
+  }
+
+  private void findNothing(long offset, int times) {
+    for (int read = 0; read < times; read++) {
+      core.foundNothing(ask(Kind.FETCH, offset), 13, now);
+    }
+  }
+
+  @Test
+  void coversLastOffsetsWithoutABatchInTheLeadersEpoch() {
+    mayLackBatches = true;
+    check(3, 13);
+    findNothing(10, 4);
+    assertThat(effects).isEmpty();
+    findNothing(12, 1);
+    core.verificationRequired(true, now);
+    stored = stored.followedBy(new Epoch(5, 10));
+    core.epochProposed(now);
+    assertThat(effects)
+        .containsExactly(
+            "verify: the source returns no batch for offsets 10 to 12",
+            "begin 5 at 10",
+            "append 10");
+    assertThat(core.position()).isEqualTo(13);
+  }
+
+  @Test
+  void coversNothingThatTheSourceMayOnlyBeSlowToRead() {
+    check(3, 13);
+    findNothing(10, 20);
+    mayLackBatches = true;
+    findNothing(10, 1);
+    deliver(12, plain(3, 12));
+    findNothing(10, 3);
+    assertThat(effects).containsExactly("release");
+  }
+
+  @Test
+  void repeatsAJumpUntilTheLogHasMadeIt() {
+    long far = 10_000_000_000_000L;
+    mayJump = true;
+    check(3, far + 1);
+    deliver(10, plain(3, far));
+    assertThat(core.next(now)).isNull();
+    end = 11;
+    core.appended(0, true, now);
+    stored = stored.followedBy(new Epoch(3, far));
+    core.epochProposed(now);
+    now += 1_000_000_000;
+    assertThat(core.next(now)).isNull();
+    end = far;
+    core.epochProposed(now);
+    check(3, far + 1);
+    deliver(far, plain(3, far));
+    assertThat(effects)
+        .containsExactly(
+            "append 10", "release", "begin 3 at " + far, "begin 3 at " + far, "append " + far);
   }
 
   @Test

@@ -52,6 +52,41 @@ final class PlansTest {
   }
 
   @Test
+  void namesABatchLimitAboveFloes() {
+    assertThat(plan(Map.of("max.message.bytes", new Setting("16777217", false))).notCopied())
+        .singleElement()
+        .asString()
+        .contains("max.message.bytes=16777217", "16 MiB");
+    assertThat(plan(Map.of("max.message.bytes", new Setting("16777216", true))).notCopied())
+        .isEmpty();
+  }
+
+  @Test
+  void aFetchWaitsLongerAfterEachMissUntilThePartitionIsAtTheEnd() {
+    FetchWait wait = new FetchWait();
+    wait.missed(false, true);
+    wait.missed(true, false);
+    assertThat(wait.millis()).isEqualTo(250);
+    wait.missed(true, true);
+    wait.found(true);
+    assertThat(wait.millis()).isEqualTo(500);
+    LongStream.range(0, 40).forEach(_ -> wait.missed(true, true));
+    assertThat(wait.millis()).isEqualTo(8_000);
+    wait.found(false);
+    assertThat(wait.millis()).isEqualTo(250);
+  }
+
+  @Test
+  void aCopyStallsWhileItIsBehindAndDoesNotAdvance() {
+    LagClock clock = new LagClock(0);
+    clock.observed(5, 5, 10 * SECOND);
+    clock.observed(9, 5, 20 * SECOND);
+    assertThat(clock.stalledNanos(30 * SECOND)).isEqualTo(20 * SECOND);
+    clock.observed(9, 6, 40 * SECOND);
+    assertThat(clock.stalledNanos(41 * SECOND)).isEqualTo(SECOND);
+  }
+
+  @Test
   void anEmptyCleanupPolicyKeepsEverything() {
     assertThat(
             plan(Map.of(

@@ -1,5 +1,6 @@
 package io.floe.simulation.mirror;
 
+import io.floe.consensus.metadata.core.MirrorJump;
 import io.floe.consensus.replication.core.MirrorGate;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
@@ -63,7 +64,8 @@ final class CopiedLog {
       values.put(record.offset(), record.timestamp());
     }
     end = BatchHeader.nextOffset(batch, 0);
-    if (source != null) {
+    // A verification has to find what a faulty source has caused since it was required.
+    if (source != null && !(source.isFaulty() && world.topic().needsVerification())) {
       values
           .tailMap(source.logStart())
           .forEach(
@@ -73,6 +75,26 @@ final class CopiedLog {
       checkHas(source.committed().headMap(end), COMPLETE);
     }
     return true;
+  }
+
+  /// Stands for a seal, which lets the log jump.
+  void seal(SourceLog.View source) {
+    long next = MirrorJump.nextBase(world.state, World.PARTITION, end);
+    if (next > end) {
+      world.count(MirrorCase.LOG_JUMPED);
+      World.check(
+          source.isFaulty() || source.committed().subMap(end, next).isEmpty(),
+          COMPLETE,
+          "a jump from " + end);
+      end = next;
+    }
+  }
+
+  /// What a verification compares.
+  boolean equalsSource(SourceLog.View source) {
+    long start = Math.max(source.logStart(), world.partition().logStartOffset());
+    return source.everyValue().containsAll(values.tailMap(start).values())
+        && values.entrySet().containsAll(source.committed().tailMap(start).entrySet());
   }
 
   void checkHas(SortedMap<Long, Long> committed, String invariant) {

@@ -17,7 +17,8 @@ public enum MirrorBug {
   LOCAL_COMMIT_OVERWRITTEN,
   OFFSET_COPY_NOT_FENCED,
   BROKER_DEFAULT_OMITTED,
-  PROMOTION_WITHOUT_RECHECK;
+  PROMOTION_WITHOUT_RECHECK,
+  UNPROVEN_COPY_TRUSTED;
 
   MirrorRules rules() {
     MirrorBug bug = this;
@@ -47,6 +48,11 @@ public enum MirrorBug {
       @Override
       public boolean probesOlderEpoch() {
         return bug != OLDER_EPOCH_TRUSTED;
+      }
+
+      @Override
+      public boolean verifiesWithoutProof() {
+        return bug != UNPROVEN_COPY_TRUSTED;
       }
 
       @Override

@@ -110,6 +110,13 @@ final class MirrorLeader implements MirrorCore.Host {
   private Runnable fetch(Request request, long start) {
     FetchedBatches batches = source.fetch(request.value());
     SourceLog.View view = source.view();
+    long end = source.highWatermark();
+    if (!batches.batches().hasRemaining() && request.value() < end && source.stableEnd() == end) {
+      return () -> {
+        served = view;
+        core.foundNothing(request, end, world.nowNanos);
+      };
+    }
     return () -> {
       served = view;
       sourceStart = start;
@@ -172,6 +179,38 @@ final class MirrorLeader implements MirrorCore.Host {
   }
 
   @Override
+  public boolean mayJump() {
+    return true;
+  }
+
+  @Override
+  public boolean isCompacted() {
+    return world.hasSparseSource;
+  }
+
+  @Override
+  public boolean mayLackBatches() {
+    return world.hasSparseSource && !source.mergesEpochs;
+  }
+
+  @Override
+  public void requireVerification(String reason) {
+    world.count(MirrorCase.VERIFICATION_REQUIRED);
+    boolean timesOut = fails(4);
+    if (timesOut) {
+      answers.add(() -> core.verificationRequired(false, world.nowNanos));
+    }
+    proposals.add(
+        () -> {
+          boolean isCommitted =
+              world.change(new MirrorChange.RequireVerification(World.PARTITION.topic()));
+          if (!timesOut) {
+            answers.add(() -> core.verificationRequired(isCommitted, world.nowNanos));
+          }
+        });
+  }
+
+  @Override
   public void beginEpoch(Epoch expected, Epoch next, long skippedTo) {
     MirrorChange change =
         new MirrorChange.BeginEpochs(
@@ -189,6 +228,10 @@ final class MirrorLeader implements MirrorCore.Host {
     proposals.add(
         () -> {
           world.change(change);
+          // The roll that a jump asks for may not start.
+          if (world.hasSparseSource && !fails(3)) {
+            log.seal(source.view());
+          }
           if (!timesOut) {
             answers.add(answer);
           }

@@ -180,11 +180,14 @@ public final class MirrorSimulation {
   private void fault() {
     int draw = world.random.nextInt(100);
     world.tell("fault " + draw);
-    if (draw < 35) {
+    if (world.hasSparseSource && world.oneIn(4)) {
+      source.thinOut(maySourceFail);
+    } else if (draw < 35) {
       source.elect();
     } else if (draw < 55) {
       world.count(MirrorCase.LEADER_CHANGED);
       leader.crash();
+      log.seal(source.view());
       world.newLeaderEpoch();
       leader = new MirrorLeader(world, source, log, proposals);
     } else if (draw < 72) {
@@ -203,7 +206,19 @@ public final class MirrorSimulation {
     }
   }
 
+  /// As the operator is told to. A verification of an incomplete copy does not count.
+  private void verify() {
+    if (world.topic().needsVerification()
+        && log.end == source.highWatermark()
+        && log.equalsSource(source.view())) {
+      world.count(MirrorCase.VERIFIED);
+      world.change(
+          new MirrorChange.Verified(World.PARTITION.topic(), world.topic().completeMillis(), 0));
+    }
+  }
+
   private void attemptPromotion() {
+    verify();
     List<String> obstacles = Promotion.attempt(new Promoter(), world.bug.rules());
     world.tell("promotion: " + obstacles);
     world.count(obstacles.isEmpty() ? MirrorCase.PROMOTED : MirrorCase.PROMOTION_HELD_BACK);

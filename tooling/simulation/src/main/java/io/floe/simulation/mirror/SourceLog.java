@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Each record's value is a number that no other record has.
 final class SourceLog {
   private static final int PRODUCERS = 2;
+  private static final long RECREATED_OFFSETS_MAX = 1_000;
 
   final boolean mergesEpochs;
   UUID id = new UUID(7, 0);
@@ -33,6 +34,9 @@ final class SourceLog {
 
   /// Whether it has done anything for which a mirror may stop.
   boolean isFaulty;
+
+  /// The next fetches that find nothing, as if reads from remote storage were cancelled.
+  private int slowFetches;
 
   private final World world;
   private final List<Batch> batches = new ArrayList<>();
@@ -56,7 +60,12 @@ final class SourceLog {
   /// What a `read_committed` consumer could read at one moment.
   ///
   /// @param committed values by offset
-  record View(UUID id, long logStart, SortedMap<Long, Long> committed, Set<Long> everyValue) {}
+  record View(
+      UUID id,
+      long logStart,
+      SortedMap<Long, Long> committed,
+      Set<Long> everyValue,
+      boolean isFaulty) {}
 
   record EpochEnd(int epoch, long offset) {}
 
@@ -105,7 +114,7 @@ final class SourceLog {
         committed.putAll(batches.get(at).values().tailMap(logStart));
       }
     }
-    return new View(id, logStart, committed, new TreeSet<>(written.values()));
+    return new View(id, logStart, committed, new TreeSet<>(written.values()), isFaulty);
   }
 
   void produce() {
@@ -170,6 +179,7 @@ final class SourceLog {
       if (mergesEpochs
           && after.kind() == BatchKind.PLAIN
           && after.next() <= stable
+          && after.base() == batch.next()
           && (batch.values().isEmpty() || batch.epoch() == after.epoch())) {
         after.values().putAll(batch.values());
         batches.set(
@@ -188,6 +198,41 @@ final class SourceLog {
           .removeIf(
               epoch -> epoch != oldest && epoch != leaderEpoch && endOf(epoch).offset() <= stable);
     }
+  }
+
+  /// Leaves offsets without a batch, each kind of source in its way.
+  void thinOut(boolean mayFail) {
+    if (stableEnd() < end || batches.isEmpty()) {
+      return;
+    }
+    if (mergesEpochs) {
+      skipOffsets();
+    } else if (mayFail && world.oneIn(4)) {
+      isFaulty = true;
+      slowFetches = 8;
+    } else {
+      cleanOffset = end;
+      while (!batches.isEmpty() && batches.getLast().kind() == BatchKind.PLAIN && !world.oneIn(4)) {
+        batches.removeLast();
+      }
+      if (world.oneIn(2)) {
+        rebuild();
+      }
+    }
+  }
+
+  /// A restore or a forced seal. Floe serves the last offset of the gap as a batch.
+  private void skipOffsets() {
+    epochStarts.put(++leaderEpoch, end);
+    end += 10_000_000_000_000L;
+    batches.add(new Batch(end - 1, end, leaderEpoch, -1, BatchKind.PLAIN, new TreeMap<>()));
+  }
+
+  /// A new replica, which knows only the epochs of the batches that it has received, leads.
+  private void rebuild() {
+    epochStarts.clear();
+    batches.forEach(batch -> epochStarts.putIfAbsent(batch.epoch(), batch.base()));
+    epochStarts.put(++leaderEpoch, end);
   }
 
   /// An unclean election. The new leader may be an old one, with a tail that was never committed.
@@ -235,7 +280,8 @@ final class SourceLog {
   void recreate() {
     isFaulty = true;
     id = new UUID(7, id.getLeastSignificantBits() + 1);
-    long formerEnd = end;
+    // Not as many as a skip has offsets.
+    long formerEnd = Math.min(end, RECREATED_OFFSETS_MAX);
     batches.clear();
     written.clear();
     epochStarts.clear();
@@ -270,6 +316,10 @@ final class SourceLog {
     List<FetchedBatches.Abort> aborts = new ArrayList<>();
     long stable = stableEnd();
     int wanted = 1 + world.random.nextInt(6);
+    if (slowFetches > 0) {
+      slowFetches--;
+      wanted = 0;
+    }
     int served = 0;
     for (int at = 0;
         at < batches.size() && batches.get(at).next() <= stable && served < wanted;

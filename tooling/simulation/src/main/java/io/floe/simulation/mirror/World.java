@@ -39,6 +39,10 @@ final class World {
 
   final Random random;
   final MirrorBug bug;
+
+  /// Whether the source may lose batches and epochs to compaction, or skip offsets.
+  final boolean hasSparseSource;
+
   final Map<MirrorCase, Long> cases = new EnumMap<>(MirrorCase.class);
   MetadataState state = MetadataState.EMPTY;
   long nowNanos;
@@ -48,8 +52,9 @@ final class World {
   World(long seed, MirrorBug bug, @Nullable Consumer<String> story) {
     random = new Random(new SplittableRandom(seed).nextLong());
     this.bug = bug;
+    hasSparseSource = seed % 5 == 0;
     this.story = story;
-    submit(new MetadataCommand.FoundCluster("here", FeatureLevel.MIRRORS));
+    submit(new MetadataCommand.FoundCluster("here", FeatureLevel.RELEASE_0_4));
     submit(
         new MetadataCommand.RegisterNode(
             new NodeRecord(

@@ -65,6 +65,7 @@ final class MirrorSimulationTest {
           case OFFSET_COPY_NOT_FENCED -> new Catch(8, MirrorSimulation.OFFSET_FINAL);
           case BROKER_DEFAULT_OMITTED -> new Catch(1, MirrorSimulation.SETTINGS);
           case PROMOTION_WITHOUT_RECHECK -> new Catch(34, MirrorSimulation.NOTHING_LOST);
+          case UNPROVEN_COPY_TRUSTED -> new Catch(5, CopiedLog.COMPLETE);
           case NONE -> throw new IllegalArgumentException("not a bug");
         };
     assertThatThrownBy(() -> MirrorSimulation.run(expected.seed(), bug, null))

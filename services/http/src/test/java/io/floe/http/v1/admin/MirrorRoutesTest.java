@@ -1,5 +1,6 @@
 package io.floe.http.v1.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +9,7 @@ import io.floe.actors.node.FreePorts;
 import io.floe.api.Caller;
 import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupException;
+import io.floe.api.group.GroupHeartbeat;
 import io.floe.api.group.GroupPartition;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
@@ -15,13 +17,17 @@ import io.floe.api.metrics.Metric;
 import io.floe.http.testing.Eventually;
 import io.floe.http.testing.Scrape;
 import io.floe.http.testing.TestCluster;
+import io.floe.mirror.cluster.LocalCluster;
+import io.floe.mirror.cluster.ShareStarts;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -34,8 +40,12 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
@@ -46,13 +56,15 @@ import org.junit.jupiter.api.Test;
 final class MirrorRoutesTest {
   private static TestCluster source;
   private static TestCluster standby;
+  private static ScriptedSource scripted;
   private static Calls there;
   private static Calls here;
   private static Admin thereAdmin;
   private static Admin hereAdmin;
 
   @BeforeAll
-  static void start() {
+  static void start() throws IOException {
+    scripted = new ScriptedSource();
     String small = "floe.groups.partitions = 1, floe.transactions.partitions = 1, ";
     source =
         TestCluster.startAlone(
@@ -70,7 +82,8 @@ final class MirrorRoutesTest {
   }
 
   @AfterAll
-  static void stop() {
+  static void stop() throws IOException {
+    scripted.close();
     thereAdmin.close();
     hereAdmin.close();
     standby.close();
@@ -337,6 +350,225 @@ final class MirrorRoutesTest {
     awaitEnd("faults", 5);
     here.send(200, "DELETE", "/v1/topics/faults");
     awaitEnd("faults", 7);
+  }
+
+  @Test
+  void aCopyThatLacksRecordsOrTopicsIsNotEqual() {
+    String mirror = mirror("partial", 1, "");
+    here.send(201, "POST", "/v1/topics", "{'name': 'partial-taken'}");
+    there.send(201, "POST", "/v1/topics", "{'name': 'partial-taken'}");
+    assertThat(verify(mirror).get("detail").asText())
+        .startsWith("topic partial-taken matches at the source, and is not mirrored");
+    Eventually.holds(
+        () ->
+            assertThat(
+                    here.send(200, "POST", mirror + "/promote?dryRun").get("notCopied").toString())
+                .contains("topic partial-taken"));
+
+    here.send(200, "POST", mirror + "/pause");
+    Eventually.holds(
+        () -> assertThat(here.get(mirror).get("contactAgeSeconds").asDouble()).isGreaterThan(0.5));
+    there.produce("partial", 0, 1);
+    JsonNode run = verify(mirror);
+    assertThat(run.get("state").asText()).isEqualTo("different");
+    assertThat(run.get("detail").asText())
+        .isEqualTo("partial-0: the copy lacks offsets 1 to 1, because the topic is paused");
+    assertThat(here.send(200, "POST", mirror + "/failover?dryRun").get("notCopied").toString())
+        .contains("since the mirror was paused");
+  }
+
+  @Test
+  void theLagCountsWhatWaitsBehindAnOpenTransaction() throws Exception {
+    String mirror = mirror("held", 1, "");
+    try (var producer = producer(source, "held")) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>("held", "open")).get();
+      IntStream.range(0, 3).forEach(timestamp -> there.produce("held", 0, timestamp));
+      Eventually.holds(
+          () ->
+              assertThat(
+                      here.send(200, "POST", mirror + "/failover?dryRun")
+                          .at("/topics/0/lagRecords")
+                          .asLong())
+                  .isEqualTo(4));
+      producer.abortTransaction();
+    }
+  }
+
+  @Test
+  void aChangeNamesTheTopicsThatStayMirrored() {
+    String mirror = mirror("canary", 1, "");
+    assertThat(here.send(200, "PATCH", mirror, "{'exclude': 'canary'}").at("/warnings/0").asText())
+        .startsWith("topic canary: it no longer matches, but stays mirrored");
+    assertThat(here.get(mirror).at("/mirrorTopics/0/problems").toString())
+        .contains("no longer matches");
+  }
+
+  private static void setStartOffset(String group, String topic, long offset) throws Exception {
+    thereAdmin
+        .alterShareGroupOffsets(group, Map.of(new TopicPartition(topic, 0), offset))
+        .all()
+        .get();
+  }
+
+  private static void awaitStartOffset(String group, long offset) {
+    Eventually.holds(
+        () ->
+            assertThat(
+                    here.get("/v1/groups/" + group + "/offsets")
+                        .at("/items/0/committedOffset")
+                        .asLong())
+                .isEqualTo(offset));
+  }
+
+  private static void join(TestCluster cluster, String group, String topic) {
+    cluster
+        .node(1)
+        .groups()
+        .shareGroups()
+        .heartbeat(Caller.NODE, GroupHeartbeat.join(group, "member", Set.of(topic), 60_000))
+        .toCompletableFuture()
+        .join();
+  }
+
+  @Test
+  void carriesTheStartOffsetsOfAShareGroupAndWaitsForItsMembers() throws Exception {
+    String mirror = mirror("jobs", 5, ", 'groups': 'workers'");
+    var configs =
+        Stream.of(
+                new ConfigEntry("share.auto.offset.reset", "earliest"),
+                new ConfigEntry("share.delivery.count.limit", "3"))
+            .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
+            .toList();
+    thereAdmin
+        .incrementalAlterConfigs(
+            Map.of(new ConfigResource(ConfigResource.Type.GROUP, "workers"), configs))
+        .all()
+        .get();
+    setStartOffset("workers", "jobs", 2);
+    awaitStartOffset("workers", 2);
+    setStartOffset("workers", "jobs", 3);
+    awaitStartOffset("workers", 3);
+    Eventually.holds(
+        () ->
+            assertThat(here.get(mirror).get("notCopied").toString())
+                .contains("share group workers: share.delivery.count.limit=3"));
+    assertThat(standby.node(1).log().metadata().groupConfigs("workers"))
+        .isEqualTo(Map.of("share.auto.offset.reset", "earliest"));
+    assertThat(verify(mirror).get("state").asText()).isEqualTo("equal");
+    assertThat(here.send(200, "POST", mirror + "/promote?dryRun").get("obstacles")).isEmpty();
+    assertThat(
+            new LocalCluster(standby.node(1))
+                .send(
+                    new ShareStarts(
+                        "jobs", 0, "workers", List.of(new ShareStarts.Start("jobs", 0, 1)), false))
+                .message())
+        .isEqualTo("mirror jobs has changed meanwhile");
+
+    join(source, "workers", "jobs");
+    join(standby, "workers", "jobs");
+    assertThat(here.send(200, "POST", mirror + "/promote").get("obstacles"))
+        .map(JsonNode::asText)
+        .containsExactly(
+            "share group workers still has members at the source",
+            "share group workers has members here, and cannot take the source's start offsets");
+  }
+
+  private static MemoryRecords batch(int magic, long offset) {
+    return MemoryRecords.withRecords(
+        (byte) magic,
+        offset,
+        Compression.gzip().build(),
+        TimestampType.CREATE_TIME,
+        -1,
+        (short) -1,
+        -1,
+        magic == 2 ? 0 : -1,
+        false,
+        new SimpleRecord(1, ("key-" + offset).getBytes(UTF_8), new byte[1]));
+  }
+
+  private static JsonNode mirrorScripted(int status, String name, String query) {
+    return here.send(
+        status,
+        "POST",
+        "/v1/mirrors" + query,
+        "{'name': '%s', 'source': '%s', 'topics': '%1$s.*'}".formatted(name, scripted.bootstrap()));
+  }
+
+  @Test
+  void aDryRunNamesWhatItCannotPromise() {
+    Map.of(
+            "planned-a", Map.of("max.message.bytes", "40000000"),
+            "planned-b", Map.of("remote.storage.enable", "true"),
+            "planned-c", Map.of("min.compaction.lag.ms", "9", "max.compaction.lag.ms", "5"))
+        .forEach(
+            (name, configs) ->
+                scripted.put(name, new ScriptedSource.Topic(configs, List.of(), 0, 0)));
+    JsonNode plan = mirrorScripted(200, "planned", "?dryRun");
+    assertThat(plan.at("/topics/0/notCopied/0").asText()).startsWith("max.message.bytes=40000000");
+    assertThat(plan.at("/topics/0/sizeBytes").asLong()).isEqualTo(1_000);
+    assertThat(plan.at("/topics/1/sizeBytes").isNull()).isTrue();
+    assertThat(plan.get("warnings").toString()).contains("topic planned-b is tiered at the source");
+    assertThat(plan.at("/topics/2/problem").asText()).contains("compaction.lag.ms");
+  }
+
+  @Test
+  void copiesOldFormatsAndJumpsOverAWideGap() {
+    long far = 10_000_000_000_000L;
+    scripted.put(
+        "aged",
+        new ScriptedSource.Topic(
+            Map.of(), List.of(batch(0, 0), batch(1, 3), batch(2, 4), batch(2, far)), far + 1, 0));
+    mirrorScripted(201, "aged", "");
+    awaitEnd("aged", far + 1);
+    assertThat(standby.node(1).log().metadata().topic("aged").partition(0).chain()).hasSize(2);
+    assertThat(verify("/v1/mirrors/aged").toString())
+        .contains("\"equal\"", "\"records\":4", "\"offsetsTotal\":7");
+    assertThat(here.get("/v1/health").toString()).doesNotContain("FORCED_GAP");
+  }
+
+  @Test
+  void followsASourceWhoseReadsOutlastTheUsualWait() {
+    scripted.put(
+        "remote",
+        new ScriptedSource.Topic(
+            Map.of("remote.storage.enable", "true"), List.of(batch(2, 0)), 1, 300));
+    mirrorScripted(201, "remote", "");
+    awaitEnd("remote", 1);
+    assertThat(verify("/v1/mirrors/remote").toString()).contains("\"equal\"", "\"records\":1");
+  }
+
+  @Test
+  void coversLastOffsetsWithoutABatchOnlyWhereCompactionExplainsThem() {
+    List<MemoryRecords> batches = List.of(batch(2, 0));
+    scripted.put(
+        "tail-compacted",
+        new ScriptedSource.Topic(Map.of("cleanup.policy", "compact"), batches, 3, 0));
+    scripted.put("tail-plain", new ScriptedSource.Topic(Map.of(), batches, 3, 0));
+    scripted.put(
+        "tail-tiered",
+        new ScriptedSource.Topic(
+            Map.of("cleanup.policy", "compact", "confluent.tier.enable", "true"), batches, 3, 0));
+    mirrorScripted(201, "tail", "");
+    awaitEnd("tail-compacted", 3);
+    assertThat(
+            here.send(200, "POST", "/v1/mirrors/tail/promote", "{'topics': ['tail-compacted']}")
+                .toString())
+        .contains("floe mirror verify tail tail-compacted", "\"retriable\":false");
+    Eventually.holds(
+        () -> assertThat(here.get("/v1/health").toString()).contains("MIRROR_UNVERIFIED"));
+    for (int topic : List.of(1, 2)) {
+      Eventually.holds(
+          () ->
+              assertThat(
+                      here.get("/v1/mirrors/tail")
+                          .at("/mirrorTopics/" + topic + "/problems")
+                          .toString())
+                  .contains("the source returns no records at offset 1, although it ends at 3"));
+    }
+    here.send(200, "POST", "/v1/mirrors/tail/failover");
   }
 
   @Test

@@ -1,0 +1,114 @@
+package io.floe.mirror.cluster;
+
+import io.floe.api.Caller;
+import io.floe.api.group.CommittedOffset;
+import io.floe.api.group.GroupAdmin;
+import io.floe.api.group.GroupAdminException;
+import io.floe.api.group.GroupPartition;
+import io.floe.api.group.OffsetChange;
+import io.floe.api.group.OffsetReset;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.TopicRecord;
+import io.floe.model.mirror.Mirror;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+
+/// A request to a share group's coordinator to take the start offsets of a mirror's source. Since
+/// feature level 11.
+///
+/// @param version of the mirror, from before the source was read
+/// @param dryRun whether to only report the present offsets
+public record ShareStarts(
+    String mirror, long version, String group, List<Start> starts, boolean dryRun) {
+
+  /// A start offset.
+  public record Start(String topic, int index, long offset) {}
+
+  /// How a request has ended.
+  public enum Outcome {
+    DONE,
+    HAS_MEMBERS,
+    /// The group cannot have these offsets, for example because it has another type here.
+    REFUSED,
+    /// Asking again may succeed.
+    FAILED
+  }
+
+  /// The coordinator's response.
+  ///
+  /// @param before the offsets that the group had in the named partitions
+  public record Response(Outcome outcome, String message, List<Start> before) {
+    static Response failed(String message) {
+      return new Response(Outcome.FAILED, message, List.of());
+    }
+
+    public Map<GroupPartition, CommittedOffset> offsetsBefore() {
+      Map<GroupPartition, CommittedOffset> offsets = new TreeMap<>();
+      before.forEach(
+          each ->
+              offsets.put(
+                  new GroupPartition(each.topic(), each.index()),
+                  CommittedOffset.of(each.offset())));
+      return offsets;
+    }
+  }
+
+  public static ShareStarts of(
+      String mirror,
+      long version,
+      String group,
+      Map<GroupPartition, CommittedOffset> offsets,
+      boolean isDryRun) {
+    List<Start> starts = new ArrayList<>();
+    offsets.forEach((at, offset) -> starts.add(new Start(at.topic(), at.index(), offset.offset())));
+    return new ShareStarts(mirror, version, group, starts, isDryRun);
+  }
+
+  /// Runs on the coordinator, and blocks. A request from before a promotion's fence is refused.
+  Response apply(MetadataState state, GroupAdmin groups) {
+    Mirror current = state.mirrors().mirrors().get(mirror);
+    if (!dryRun
+        && (current == null
+            || current.version() != version
+            || !starts.stream().allMatch(start -> isMirrored(state, start.topic())))) {
+      return Response.failed("mirror " + mirror + " has changed meanwhile");
+    }
+    List<OffsetReset> resets =
+        starts.stream()
+            .map(
+                each ->
+                    new OffsetReset(
+                        each.topic(), each.index(), new OffsetReset.Offset(each.offset())))
+            .toList();
+    try {
+      List<Start> before = new ArrayList<>();
+      for (OffsetChange change :
+          LocalCluster.await(groups.resetShareOffsets(Caller.NODE, group, resets, dryRun))) {
+        Long offset = change.before();
+        if (offset != null) {
+          before.add(new Start(change.partition().topic(), change.partition().index(), offset));
+        }
+      }
+      return new Response(Outcome.DONE, "", before);
+    } catch (CompletionException e) {
+      if (!(e.getCause() instanceof GroupAdminException refusal)) {
+        return Response.failed(String.valueOf(e.getCause()));
+      }
+      Outcome outcome =
+          switch (refusal.reason()) {
+            case GROUP_HAS_MEMBERS -> Outcome.HAS_MEMBERS;
+            case INVALID_REQUEST -> Outcome.REFUSED;
+            default -> Outcome.FAILED;
+          };
+      return new Response(outcome, String.valueOf(refusal.getMessage()), List.of());
+    }
+  }
+
+  private static boolean isMirrored(MetadataState state, String name) {
+    TopicRecord topic = state.topic(name);
+    return topic != null && state.mirrors().isMirrored(topic.id());
+  }
+}
