@@ -234,7 +234,7 @@ groups:
 
       - alert: FloeMirrorBehind
         expr: |
-          cluster:floe_doctor_findings:max{kind=~"MIRROR_BEHIND|MIRROR_SYNC_FAILING"} > 0
+          cluster:floe_doctor_findings:max{kind=~"MIRROR_BEHIND|MIRROR_STALLED|MIRROR_SYNC_FAILING"} > 0
         for: 10m
         labels:
           severity: warning

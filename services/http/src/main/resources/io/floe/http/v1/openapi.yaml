@@ -3947,8 +3947,8 @@ components:
             properties:
               name: {type: string}
               partitions: {type: integer}
-              offsets: {type: integer, format: int64, description: Between the log starts and the ends.}
-              sizeBytes: {type: integer, format: int64, nullable: true, description: "Of one replica; null without Describe on the source cluster."}
+              offsets: {type: integer, format: int64, description: "Between the log starts and the ends, without the gaps of a restored source."}
+              sizeBytes: {type: integer, format: int64, nullable: true, description: "Of one replica; null without Describe on the source cluster, and for a tiered topic."}
               problem: {type: string, nullable: true, description: Why it cannot be mirrored.}
               notCopied: {type: array, items: {type: string}, description: "Settings that Floe refuses or ignores."}
         groups: {type: array, items: {type: string}, description: "The groups with offsets in these topics."}
