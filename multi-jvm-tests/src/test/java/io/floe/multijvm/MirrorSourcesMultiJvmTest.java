@@ -330,11 +330,11 @@ final class MirrorSourcesMultiJvmTest {
       awaitStatus("floe mirror verify old rebuilt");
       assertThat(floe("mirror promote old").err()).contains("floe mirror verify old rebuilt");
 
+      assertThat(floe("consume aged --from-beginning -n 16").ok().out()).hasLineCount(16);
       assertThat(floe("mirror verify old").ok().out()).contains("32 records");
       assertThat(floe("mirror promote old").ok().out()).contains("promoted 4 topics");
       assertThat(floe("consume jobs --share-group workers -n 1 --print offset").ok().out())
           .isEqualTo("4\tvalue-4\n");
-      assertThat(floe("consume aged --from-beginning -n 16").ok().out()).hasLineCount(16);
     }
   }
 
@@ -345,7 +345,9 @@ final class MirrorSourcesMultiJvmTest {
             .mapToObj(
                 i ->
                     new SimpleRecord(
-                        1, ("key-" + i).getBytes(StandardCharsets.UTF_8), new byte[] {'v'}))
+                        System.currentTimeMillis(),
+                        ("key-" + i).getBytes(StandardCharsets.UTF_8),
+                        new byte[] {'v'}))
             .toArray(SimpleRecord[]::new);
     return MemoryRecords.withRecords(
         (byte) magic,

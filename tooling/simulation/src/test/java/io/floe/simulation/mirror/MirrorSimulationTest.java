@@ -18,18 +18,21 @@ final class MirrorSimulationTest {
 
   @Test
   void keepsTheInvariantsThroughEveryCase() {
-    assertThat(run(1, 60)).containsExactlyInAnyOrder(MirrorCase.values());
+    Set<MirrorCase> cases = run(1, 60, 1);
+    // Every fifth seed has a sparse source.
+    cases.addAll(run(65, 300, 5));
+    assertThat(cases).containsExactlyInAnyOrder(MirrorCase.values());
   }
 
   @Test
   @Tag("full")
   void keepsTheInvariantsInManySeeds() {
-    assertThat(run(100, 5_000)).containsExactlyInAnyOrder(MirrorCase.values());
+    assertThat(run(100, 5_000, 1)).containsExactlyInAnyOrder(MirrorCase.values());
   }
 
-  private static Set<MirrorCase> run(int first, int last) {
+  private static Set<MirrorCase> run(int first, int last, int step) {
     Set<MirrorCase> cases = EnumSet.noneOf(MirrorCase.class);
-    for (int seed = first; seed <= last; seed++) {
+    for (int seed = first; seed <= last; seed += step) {
       try {
         cases.addAll(MirrorSimulation.run(seed, MirrorBug.NONE, null).keySet());
       } catch (BrokenInvariant broken) {
@@ -65,7 +68,7 @@ final class MirrorSimulationTest {
           case OFFSET_COPY_NOT_FENCED -> new Catch(8, MirrorSimulation.OFFSET_FINAL);
           case BROKER_DEFAULT_OMITTED -> new Catch(1, MirrorSimulation.SETTINGS);
           case PROMOTION_WITHOUT_RECHECK -> new Catch(34, MirrorSimulation.NOTHING_LOST);
-          case UNPROVEN_COPY_TRUSTED -> new Catch(5, CopiedLog.COMPLETE);
+          case UNPROVEN_COPY_TRUSTED -> new Catch(160, CopiedLog.COMPLETE);
           case NONE -> throw new IllegalArgumentException("not a bug");
         };
     assertThatThrownBy(() -> MirrorSimulation.run(expected.seed(), bug, null))
