@@ -52,6 +52,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class MirrorSourcesMultiJvmTest {
   private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
 
+  /// Kafka rolls a segment whose first record is old.
+  private static final long RECENT_MILLIS = System.currentTimeMillis();
+
   @RegisterExtension final Nodes nodes = new Nodes();
   @TempDir Path directory;
 
@@ -345,7 +348,7 @@ final class MirrorSourcesMultiJvmTest {
             .mapToObj(
                 i ->
                     new SimpleRecord(
-                        System.currentTimeMillis(),
+                        RECENT_MILLIS,
                         ("key-" + i).getBytes(StandardCharsets.UTF_8),
                         new byte[] {'v'}))
             .toArray(SimpleRecord[]::new);
