@@ -14,7 +14,7 @@ public record OffsetGaps(List<ForcedGap> gaps) {
     gaps = List.copyOf(gaps);
   }
 
-  /// @param partition null for one that the metadata lacks
+  /// The gaps of a partition; none for null, which stands for one that the metadata lacks.
   public static OffsetGaps of(@Nullable PartitionRecord partition) {
     return partition == null || partition.gaps().isEmpty()
         ? NONE
