@@ -66,7 +66,17 @@ public enum FeatureLevel {
       "Mirrors can copy the topics of another cluster."),
 
   /// Every format and rule that release 0.4.0 adds.
-  RELEASE_0_4(11, "The metadata log and its snapshots use format version 14.");
+  RELEASE_0_4(
+      11,
+      "The metadata log and its snapshots use format version 14.",
+      "A node does not start on an older copy of its data directory.",
+      "Restore points hold the progress of share groups, and whether the cluster is secured.",
+      "Share groups read across an offset gap while earlier records are unfinished.",
+      "A dead letter may exceed its topic's size limits if its record would have fitted.",
+      "The topics of share groups cannot be changed to floe.durability=written.",
+      "The schema registry stores validateNewSchemas and imported GUIDs. Protobuf schemas that count"
+          + " nested messages differently get different ids.",
+      "Mirrors copy wide offset gaps, and continue after the source has compacted an epoch away.");
 
   /// The highest level that this release supports.
   public static final FeatureLevel HIGHEST = RELEASE_0_4;
