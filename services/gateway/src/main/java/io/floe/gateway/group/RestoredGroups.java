@@ -3,6 +3,7 @@ package io.floe.gateway.group;
 import io.floe.model.group.GroupExports;
 import io.floe.model.group.OffsetsExport;
 import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.OffsetGaps;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
@@ -114,6 +115,9 @@ public final class RestoredGroups {
     if (state.startOffset() >= 0
         && state.stateBatches().stream().allMatch(batch -> batch.lastOffset() < start)) {
       state.setStartOffset(start).setStateBatches(List.of()).setDeliveryCompleteCount(0);
+    } else if (!state.stateBatches().isEmpty()) {
+      // Finished records that the point lacks are now in the gap.
+      state.setDeliveryCompleteCount(finishedCount(state, OffsetGaps.of(partition)));
     }
     ShareGroup group = shareGroups.computeIfAbsent(key.groupId(), _ -> new ShareGroup());
     group.epoch = Math.max(group.epoch, state.stateEpoch());
@@ -123,6 +127,18 @@ public final class RestoredGroups {
         .partitions()
         .add(key.partition());
     add(states, index, saved.key(), shareSerde.serializeValue(record));
+  }
+
+  static int finishedCount(ShareSnapshotValue state, OffsetGaps gaps) {
+    long count =
+        state.stateBatches().stream()
+            .filter(batch -> batch.deliveryState() == ShareStates.ARCHIVED)
+            .mapToLong(
+                batch ->
+                    gaps.count(
+                        Math.max(state.startOffset(), batch.firstOffset()), batch.lastOffset() + 1))
+            .sum();
+    return (int) Math.min(count, Integer.MAX_VALUE);
   }
 
   private void addGroup(int index, String id, ShareGroup group) {

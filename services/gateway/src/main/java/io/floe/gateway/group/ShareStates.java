@@ -39,7 +39,7 @@ final class ShareStates implements StateStore {
   // Kafka's codes of record states.
   private static final byte AVAILABLE = 0;
   private static final byte ARCHIVING = 3;
-  private static final byte ARCHIVED = 4;
+  static final byte ARCHIVED = 4;
 
   /// Where ranges overlap, the coordinator keeps the highest delivery count. With this one,
   /// finished ranges win, and merge with each other.

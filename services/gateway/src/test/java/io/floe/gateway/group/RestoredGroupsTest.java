@@ -3,8 +3,11 @@ package io.floe.gateway.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.gateway.GatewayLog;
+import io.floe.model.SegmentId;
 import io.floe.model.group.GroupExports;
 import io.floe.model.group.OffsetsExport;
+import io.floe.model.metadata.ForcedGap;
+import io.floe.model.metadata.OffsetGaps;
 import io.floe.model.metadata.TopicNames;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -98,5 +101,22 @@ class RestoredGroupsTest {
                               .setTopicName("jobs")
                               .setPartitions(List.of(0, 2)))));
     }
+  }
+
+  @Test
+  void finishedRecordsThatTheRestoreLacksDoNotCountAsFinished() {
+    ShareSnapshotValue state =
+        new ShareSnapshotValue()
+            .setStartOffset(2)
+            .setStateBatches(
+                List.of(
+                    new ShareSnapshotValue.StateBatch().setFirstOffset(2).setLastOffset(2),
+                    new ShareSnapshotValue.StateBatch()
+                        .setFirstOffset(3)
+                        .setLastOffset(9)
+                        .setDeliveryState(ShareStates.ARCHIVED)));
+    OffsetGaps gaps = new OffsetGaps(List.of(new ForcedGap(new SegmentId(1), 5, 1_000, "restore")));
+
+    assertThat(RestoredGroups.finishedCount(state, gaps)).isEqualTo(2);
   }
 }
