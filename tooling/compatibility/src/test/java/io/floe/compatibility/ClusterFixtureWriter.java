@@ -130,7 +130,12 @@ final class ClusterFixtureWriter implements AutoCloseable {
       create(kafka, "ledger", 1, Map.of("floe.segment.records", "8"));
       contents.addAll(TransactionContents.write(kafka, "ledger", false));
       useLevelFive(kafka, "table");
-      for (String topic : List.of("orders", "ledger", "table")) {
+      List<String> tiered = new ArrayList<>(List.of("orders", "ledger", "table"));
+      if (level >= 11) {
+        useLevelEight(kafka, "first");
+        tiered.addAll(List.of("first.queue", "dlq.first.queue"));
+      }
+      for (String topic : tiered) {
         set(kafka, KafkaClients.topic(topic), "remote.storage.enable", "true");
         set(kafka, KafkaClients.topic(topic), "local.retention.bytes", "0");
       }
@@ -303,7 +308,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
 
   private void useLevelNine(JsonNode ready, String run) throws Exception {
     if (level >= 9) {
-      contents.addAll(SchemaContents.write(ready, run));
+      contents.addAll(SchemaContents.write(ready, run, level));
     }
   }
 

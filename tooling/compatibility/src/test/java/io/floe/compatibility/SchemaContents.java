@@ -18,6 +18,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 
 /// The schemas in a fixture. Their lines are `schema PATH RESPONSE`, with what the registry must
 /// answer for a path, and `schema-again SUBJECT BODY ID` for a schema that must keep its id.
@@ -32,7 +33,7 @@ final class SchemaContents {
   }
 
   /// Writes all three formats, a reference, both kinds of deletion, a config and a mode.
-  static List<String> write(JsonNode ready, String run) throws Exception {
+  static List<String> write(JsonNode ready, String run, int level) throws Exception {
     SchemaContents node = new SchemaContents(ready);
     List<String> lines = new ArrayList<>();
     Map<String, Object> reference =
@@ -74,12 +75,51 @@ final class SchemaContents {
         "/config/" + run + ".order",
         "{\"compatibility\":\"FULL_TRANSITIVE\",\"normalize\":false}");
     node.send("PUT", "/mode/" + run + ".avro", "{\"mode\":\"READONLY\"}");
-    for (String path :
-        List.of("/schemas?deleted=true&subjectPrefix=%s", "/config/%s.order", "/mode/%s.avro")) {
+    List<String> paths =
+        new ArrayList<>(
+            List.of("/schemas?deleted=true&subjectPrefix=%s", "/config/%s.order", "/mode/%s.avro"));
+    if (level >= 11) {
+      paths.addAll(node.useLevelEleven(run, lines));
+    }
+    for (String path : paths) {
       lines.add(
           line("schema", path.formatted(run), encoded(node.send("GET", path.formatted(run), ""))));
     }
     return lines;
+  }
+
+  /// Writes a lenient subject, an imported GUID, a newer built-in import, and one message in two
+  /// texts that count its nested messages differently. Returns the paths that show them.
+  private List<String> useLevelEleven(String run, List<String> lines) throws Exception {
+    send("PUT", "/config/" + run + ".lenient", "{\"validateNewSchemas\":false}");
+    String message = "syntax = 'proto3'; message " + run + " { %s message Inner {} }";
+    Map<String, String> texts = new LinkedHashMap<>();
+    texts.put(".map", message.formatted("map<string, int32> m = 1;"));
+    texts.put(
+        ".entry",
+        message.formatted(
+            "repeated MEntry m = 1; message MEntry { option map_entry = true; string key = 1; int32 value = 2; }"));
+    texts.put(
+        ".variant",
+        "syntax = 'proto3'; import 'confluent/type/variant.proto'; message "
+            + run
+            + " { confluent.type.Variant v = 1; }");
+    for (var text : texts.entrySet()) {
+      String body =
+          JSON.writeValueAsString(Map.of("schemaType", "PROTOBUF", "schema", text.getValue()));
+      String subject = run + text.getKey();
+      lines.add(line("schema-again", subject, encoded(body), register(subject, body)));
+    }
+    String guid = UUID.nameUUIDFromBytes(utf8(run)).toString();
+    String imported = "{\"type\":\"fixed\",\"name\":\"" + run + "\",\"size\":5}";
+    int id = 1 + Integer.parseInt(lines.getLast().substring(lines.getLast().lastIndexOf(' ') + 1));
+    send("PUT", "/mode/" + run + ".imported", "{\"mode\":\"IMPORT\"}");
+    var _ =
+        register(
+            run + ".imported",
+            JSON.writeValueAsString(
+                Map.of("schema", imported, "id", id, "version", 3, "guid", guid)));
+    return List.of("/config/%s.lenient", "/schemas/guids/" + guid);
   }
 
   static void check(JsonNode ready, List<String> contents) throws Exception {

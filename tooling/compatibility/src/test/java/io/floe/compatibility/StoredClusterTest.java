@@ -133,6 +133,7 @@ final class StoredClusterTest {
       expected.add(line("cluster", Await.result(kafka.admin().describeCluster().clusterId())));
       checkContents(kafka);
       checkTimeIndex(kafka);
+      checkShareGroups(kafka);
     }
   }
 
