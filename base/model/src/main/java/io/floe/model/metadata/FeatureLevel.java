@@ -76,7 +76,8 @@ public enum FeatureLevel {
       "The topics of share groups cannot be changed to floe.durability=written.",
       "The schema registry stores validateNewSchemas and imported GUIDs. Protobuf schemas that count"
           + " nested messages differently get different ids.",
-      "Mirrors copy wide offset gaps, and continue after the source has compacted an epoch away.");
+      "Mirrors copy the start offsets of share groups, jump over wide offset gaps, and follow a"
+          + " compacted source that has lost batches or epochs.");
 
   /// The highest level that this release supports.
   public static final FeatureLevel HIGHEST = RELEASE_0_4;
