@@ -313,6 +313,8 @@ final class MirrorSourcesMultiJvmTest {
       floe("mirror create old --source " + kafka.bootstrap() + " --topics .*").ok();
       awaitCopy(kafka, "rebuilt");
       awaitStatus("floe mirror verify old tail");
+      assertThat(floe("mirror verify old tail").ok().out()).contains("2 records");
+      floe("mirror promote old tail").ok();
 
       // A new replica after a compaction has the keys of the second epoch only in the third.
       floe("mirror pause old").ok();
@@ -334,8 +336,8 @@ final class MirrorSourcesMultiJvmTest {
       assertThat(floe("mirror promote old").err()).contains("floe mirror verify old rebuilt");
 
       assertThat(floe("consume aged --from-beginning -n 16").ok().out()).hasLineCount(16);
-      assertThat(floe("mirror verify old").ok().out()).contains("32 records");
-      assertThat(floe("mirror promote old").ok().out()).contains("promoted 4 topics");
+      assertThat(floe("mirror verify old").ok().out()).contains("30 records");
+      assertThat(floe("mirror promote old").ok().out()).contains("promoted 3 topics");
       assertThat(floe("consume jobs --share-group workers -n 1 --print offset").ok().out())
           .isEqualTo("4\tvalue-4\n");
     }
