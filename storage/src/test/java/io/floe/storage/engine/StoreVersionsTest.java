@@ -67,7 +67,9 @@ class StoreVersionsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Kind.class)
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"GENERATION", "LAST_START"})
   void refusesEachKindOfFile(Kind kind) throws Exception {
     StoreLayout layout = layout();
     Path file =
@@ -80,6 +82,7 @@ class StoreVersionsTest {
           case BOOT -> layout.boot();
           case CHECKPOINT -> layout.checkpoint();
           case NEW_SEGMENTS -> layout.newSegments();
+          case GENERATION, LAST_START -> throw new AssertionError("only a node reads " + kind);
         };
     int supported = kind == Kind.META ? 3 : 1;
     setVersion(file, supported + 1);
