@@ -22,8 +22,13 @@ import org.apache.kafka.common.TopicPartitionInfo;
 /// Takes a cluster through the states in which each JSON field, exit code and admin operation
 /// shows: one node in use, a damaged segment, three nodes, and the loss of one.
 final class OperatorSession {
+  /// A pause of the machine must not make a node count as down. The crash signal finds a dead one.
+  private static final String PEER_TIMEOUT = "20s";
+
   private static final Map<String, String> SETTINGS =
       Map.of(
+          "floe.replication.peer-timeout",
+          PEER_TIMEOUT,
           "floe.groups.partitions",
           "1",
           "floe.groups.replication-factor",
@@ -210,6 +215,7 @@ final class OperatorSession {
     for (String listener : List.of("--cluster", "--kafka", "--walrus")) {
       start.addAll(List.of(listener, "127.0.0.1:0"));
     }
+    start.addAll(List.of("--set", "floe.replication.peer-timeout=" + PEER_TIMEOUT));
     Map<String, String> environment =
         Map.of("FLOE_DATA_DIR", dataDir.toString(), "WALRUS_MAX_SEGMENT_ENTRIES", "7");
     int lost;
@@ -302,7 +308,10 @@ final class OperatorSession {
     List<String> doctor =
         Await.until(
             "the loss of node 3",
-            () -> configs.read("floe:doctor"),
+            () ->
+                configs.read("floe:doctor").stream()
+                    .filter(line -> line.contains("\tlost"))
+                    .toList(),
             lines -> lines.stream().anyMatch(line -> line.startsWith("ERROR\tNOT_WRITABLE")));
     configs.noteLine("floe:doctor", doctor, "ERROR\tNOT_WRITABLE", 3, 4, 5, 6);
     runUntilItPrints("doctor --json", report -> report.toString().contains("NOT_WRITABLE"));
