@@ -1,6 +1,7 @@
 package io.floe.actors.node;
 
 import io.floe.actors.tiering.StoreBucket;
+import io.floe.api.group.GroupRestorer;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
@@ -34,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.ServiceLoader;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -60,13 +62,6 @@ public final class ClusterRestore {
       boolean isDryRun,
       boolean isOpenAllowed) {}
 
-  /// Makes the coordinators' first records from a point's exports. Their formats are Kafka's, which
-  /// only the gateway knows.
-  public interface Groups {
-    /// Fits the exports to the metadata of the new cluster.
-    GroupExports adapt(GroupExports saved, MetadataState restored);
-  }
-
   private final Request request;
   private final StoreBucket bucket;
   private final Catalog catalog;
@@ -85,13 +80,12 @@ public final class ClusterRestore {
   /// @param reports makes the files that the directory keeps, by name
   public static RecoveryReport run(
       Request request,
-      Groups groups,
       Function<RecoveryReport, Map<String, byte[]>> reports,
       Consumer<String> progress)
       throws RecoveryException {
     try (ObjectStore store = request.tiering().settings.openStore()) {
       requireNew(request.dataDir());
-      return new ClusterRestore(request, store, progress).restore(groups, reports);
+      return new ClusterRestore(request, store, progress).restore(reports);
     } catch (TieringException | RecoveryRefused e) {
       throw new RecoveryException(String.valueOf(e.getMessage()), e);
     } catch (IOException | StoreException e) {
@@ -113,8 +107,7 @@ public final class ClusterRestore {
     }
   }
 
-  private RecoveryReport restore(
-      Groups groups, Function<RecoveryReport, Map<String, byte[]>> reports)
+  private RecoveryReport restore(Function<RecoveryReport, Map<String, byte[]>> reports)
       throws TieringException, RecoveryException, RecoveryRefused, IOException, StoreException {
     RestorePoint point =
         new RestoreSource(catalog, request.tiering().settings.url())
@@ -124,7 +117,11 @@ public final class ClusterRestore {
     ReplicaId empty = new ReplicaId(new NodeId(request.nodeId()), new StoreIncarnation(0));
     RecoveryPlan preview =
         plan(point, backup, new Inventory(empty, null, null, true, List.of(), List.of()));
-    GroupExports progressOfGroups = groups.adapt(point.groups(), preview.metadata().state());
+    GroupExports progressOfGroups =
+        ServiceLoader.load(GroupRestorer.class)
+            .findFirst()
+            .orElseThrow()
+            .adapt(point.groups(), preview.metadata().state());
     if (request.isDryRun()) {
       return report(point, preview);
     }

@@ -477,6 +477,11 @@ class FloeNodeTest {
       copyTree(backup.resolve(name), dir.resolve(name));
     }
     deleteTree(backup);
+    assertThatThrownBy(this::start).hasMessageContaining("metadata is older than");
+
+    // The store of an earlier release has no generation.
+    Files.delete(dir.resolve("store").resolve(Generation.FILE));
+    Files.delete(dir.resolve("metadata").resolve(Generation.FILE));
     assertThatThrownBy(this::start)
         .isInstanceOf(NodeStartException.class)
         .hasMessageContaining("wiped or set back");

@@ -9,7 +9,6 @@ import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
-import io.floe.gateway.group.RestoredGroups;
 import io.floe.model.metadata.RecoveryReport;
 import io.floe.server.ServerSettings;
 import java.util.Objects;
@@ -81,10 +80,7 @@ public final class RestoreCommand implements Runnable {
     try (StandardOutput out = StandardOutput.open()) {
       RecoveryReport report =
           ClusterRestore.run(
-              request,
-              RestoredGroups::of,
-              kept -> new ReportWriter(kept, true, true).files(),
-              terminal::progress);
+              request, kept -> new ReportWriter(kept, true, true).files(), terminal::progress);
       terminal.clearProgress();
       ReportWriter writer = new ReportWriter(report, isLossAccepted, true);
       if (isJson) {

@@ -13,7 +13,6 @@ import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.ObjectVerification;
 import io.floe.api.admin.TieringAdmin;
 import io.floe.api.admin.TieringStatus;
-import io.floe.gateway.group.RestoredGroups;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
@@ -95,7 +94,6 @@ final class TieredNode extends InProcessCluster {
     return ClusterRestore.run(
         new ClusterRestore.Request(
             tiering(store), dataDir, 1, clusterId, null, isDryRun, isOpenAllowed),
-        RestoredGroups::of,
         _ -> Map.of(),
         _ -> {});
   }

@@ -70,6 +70,14 @@ public final class ClusterConnection implements AutoCloseable {
     return connection;
   }
 
+  /// Connects with the first call.
+  ///
+  /// @param settings as [ClientSettings#of] gives them, with the caller's timeouts
+  public static ClusterConnection of(Map<String, Object> settings) {
+    Admin admin = RemoteFailures.translating("connect", () -> Admin.create(settings));
+    return new ClusterConnection(settings, Profile.NONE, admin);
+  }
+
   public TopicAdmin topics() {
     return new TopicAdmin(admin, segments());
   }

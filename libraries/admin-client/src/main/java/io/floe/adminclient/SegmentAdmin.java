@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 
 /// Lists, verifies, moves and force-seals segments.
@@ -25,11 +24,6 @@ public final class SegmentAdmin {
 
   SegmentAdmin(TunnelClient tunnel) {
     this.tunnel = tunnel;
-  }
-
-  /// Uses a client that the caller has configured, and closes.
-  public static SegmentAdmin over(Admin admin) {
-    return new SegmentAdmin(new TunnelClient(admin));
   }
 
   public TopicSegments list(String topic) {

@@ -1,5 +1,6 @@
 package io.floe.gateway.group;
 
+import io.floe.api.group.GroupRestorer;
 import io.floe.model.group.GroupExports;
 import io.floe.model.group.OffsetsExport;
 import io.floe.model.metadata.MetadataState;
@@ -55,8 +56,15 @@ public final class RestoredGroups {
     this.restored = restored;
   }
 
-  /// Fits the exports to the metadata of the new cluster.
-  public static GroupExports of(GroupExports saved, MetadataState restored) {
+  /// The service that a restore loads.
+  public static final class Provider implements GroupRestorer {
+    @Override
+    public GroupExports adapt(GroupExports saved, MetadataState restored) {
+      return of(saved, restored);
+    }
+  }
+
+  static GroupExports of(GroupExports saved, MetadataState restored) {
     RestoredGroups groups = new RestoredGroups(restored);
     saved
         .offsets()

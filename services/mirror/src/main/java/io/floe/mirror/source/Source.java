@@ -1,6 +1,7 @@
 package io.floe.mirror.source;
 
 import io.floe.adminclient.ClientSettings;
+import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.RemoteException;
 import io.floe.adminclient.SegmentAdmin;
 import io.floe.api.mirror.MirrorException;
@@ -48,6 +49,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
 
 /// A connection to a source cluster's admin API.
 ///
@@ -60,6 +62,9 @@ public final class Source implements AutoCloseable {
 
   private final Admin admin;
   private final Map<String, Object> settings;
+
+  /// For what only Floe reports. Opened when it is first needed.
+  private @Nullable ClusterConnection floe;
 
   /// A topic as the source describes it.
   ///
@@ -88,14 +93,25 @@ public final class Source implements AutoCloseable {
 
   public static Source open(SourceProfiles profiles, MirrorSpec spec) {
     Map<String, Object> settings = profiles.connect(spec);
-    Map<String, Object> own = new HashMap<>(settings);
-    own.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
-    own.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS / 2);
     try {
-      return new Source(Admin.create(own), settings);
+      return new Source(Admin.create(withTimeouts(settings)), settings);
     } catch (KafkaException e) {
       throw unusable("connect to the source", "", e);
     }
+  }
+
+  private static Map<String, Object> withTimeouts(Map<String, Object> settings) {
+    Map<String, Object> own = new HashMap<>(settings);
+    own.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
+    own.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS / 2);
+    return own;
+  }
+
+  private synchronized SegmentAdmin segments() {
+    if (floe == null) {
+      floe = ClusterConnection.of(withTimeouts(settings));
+    }
+    return floe.segments();
   }
 
   /// For another client of the same source.
@@ -240,7 +256,7 @@ public final class Source implements AutoCloseable {
   /// Empty if the source does not tell.
   public Map<Integer, OffsetGaps> gaps(String topic) {
     try {
-      return SegmentAdmin.over(admin).gaps(topic);
+      return segments().gaps(topic);
     } catch (RemoteException _) {
       return Map.of();
     }
@@ -332,7 +348,10 @@ public final class Source implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
+    if (floe != null) {
+      floe.close();
+    }
     // Kafka's client does not close on an interrupted thread.
     boolean isInterrupted = Thread.interrupted();
     admin.close(Duration.ZERO);
