@@ -5,7 +5,6 @@ import io.floe.actors.admin.NodeAdmin;
 import io.floe.actors.admin.NodeView;
 import io.floe.actors.metadata.ClusterReply;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
-import io.floe.api.admin.Admin;
 import io.floe.api.admin.ClusterChange;
 import io.floe.api.admin.ClusterView;
 import io.floe.api.admin.StoreUsage;

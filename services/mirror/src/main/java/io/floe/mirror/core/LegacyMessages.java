@@ -3,7 +3,6 @@ package io.floe.mirror.core;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchReader;
-import io.floe.model.batch.CodecUnavailableException;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.InvalidBatchException;
 import io.floe.model.batch.RecordCursor;

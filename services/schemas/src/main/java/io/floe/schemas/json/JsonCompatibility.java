@@ -2,7 +2,6 @@ package io.floe.schemas.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.floe.schemas.format.Incompatibility;
-import io.floe.schemas.format.InvalidValue;
 import io.floe.schemas.format.Messages;
 import io.floe.schemas.format.Progress;
 import java.util.ArrayList;
