@@ -198,17 +198,30 @@ final class SharePartition {
             _ -> {
               int records;
               long offset;
+              long endOffset;
               synchronized (this) {
                 if (core == null || !mayAcquire(member)) {
                   return Backlog.NONE;
                 }
                 records = core.eligibleCount(recordsMax);
                 offset = core.firstEligibleOffset();
+                endOffset = records < recordsMax && core.hasRoom() ? core.scanOffset() : -1;
               }
               return records == 0
                   ? Backlog.NONE
-                  : new Backlog(records, log.readableBytes(offset, bytesMax));
+                  : new Backlog(records, bytesBelow(offset, endOffset, bytesMax));
             });
+  }
+
+  /// Leaves out what was appended since the last scan. The count of records lacks those, so a fetch
+  /// would end its wait for bytes that it then does not acquire.
+  ///
+  /// @param endOffset -1 to count the whole log, because a limit of records is reached
+  private long bytesBelow(long offset, long endOffset, int bytesMax) {
+    long bytes = log.readableBytes(offset, bytesMax);
+    return endOffset < 0 || bytes >= bytesMax
+        ? bytes
+        : Math.max(0, bytes - log.readableBytes(endOffset, bytesMax));
   }
 
   /// Scans until the window has enough records or can get no more, or so many bytes are scanned. A
