@@ -266,7 +266,9 @@ final class AdminTunnel {
   private Map<NodeId, Boolean> drainingChanges(OpType operation, Set<NodeId> named) {
     Map<NodeId, Boolean> changes = new LinkedHashMap<>();
     if (operation == OpType.SET || operation == OpType.DELETE) {
-      drainingNodes().stream()
+      // All others, not only those that this node has seen draining: its metadata may be behind.
+      log.metadata().nodes().stream()
+          .map(NodeRecord::id)
           .filter(node -> !named.contains(node))
           .forEach(node -> changes.put(node, false));
     }
