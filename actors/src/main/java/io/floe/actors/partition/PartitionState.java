@@ -9,6 +9,7 @@ import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
+import io.floe.model.mirror.MirrorPartition;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -302,19 +303,34 @@ final class PartitionState {
 
   /// A rewritten segment has the epoch of its oldest input, so every epoch in it ends with it at
   /// the earliest, and no reader is told of a truncation that did not happen.
+  ///
+  /// A gap belongs to the epoch before it, with one exception: a reader of that very epoch learns
+  /// where its lost records began. A reader that has passed the gap may name a later epoch that is
+  /// not in the chain, because an empty segment is replaced by its successor.
   @Nullable EpochEnd endOf(int epoch) {
     long committed = highWatermark.get();
-    PVector<SegmentRecord> chain = record.chain();
+    PartitionRecord current = record;
+    PVector<SegmentRecord> chain = current.chain();
     SegmentRecord segment = chain.get(SegmentChain.lastOf(chain, each -> each.epoch() <= epoch));
     if (segment.epoch() <= epoch) {
       // A sealed segment is committed even if the high watermark has not reached its end yet.
-      return new EpochEnd(segment.epoch(), SegmentChain.endOf(segment, committed));
+      long end = SegmentChain.endOf(segment, committed);
+      boolean mayHaveReadLost = segment.epoch() == epoch && !isMirrorJumpAt(current, end);
+      return new EpochEnd(
+          segment.epoch(), mayHaveReadLost ? end : SegmentChain.afterGap(chain, end));
     }
     // Retention removed the epoch's segments, which may all have been empty: the epoch ended where
     // the log begins now, or before. "Unknown" would make a consumer reset its position and skip
     // records. No writer has epoch 0, so it can only stand for records that were removed.
     long begin = chain.get(0).baseOffset();
     return epoch > 0 || (epoch == 0 && begin > 0) ? new EpochEnd(epoch, begin) : null;
+  }
+
+  /// A mirror's jump loses no record, and the segment after it may have the same epoch.
+  private static boolean isMirrorJumpAt(PartitionRecord partition, long offset) {
+    return partition.gaps().stream()
+        .anyMatch(
+            gap -> gap.fromOffset() == offset && gap.reason().equals(MirrorPartition.GAP_REASON));
   }
 
   boolean isMirrored() {

@@ -24,6 +24,7 @@ import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.WriterId;
+import io.floe.model.mirror.MirrorPartition;
 import io.floe.model.transaction.Isolation;
 import io.floe.storage.SegmentReads;
 import io.floe.storage.StoreException;
@@ -449,6 +450,33 @@ class ServedPartitionTest {
     served.state().trimmed(12);
     assertThat(served.firstAtOrAfter(5).join().orElse(null)).isNull();
     assertThat(reads.calls).containsExactly("2 from 12 to 20");
+  }
+
+  /// The reader passed the gap in epoch 2. That segment stayed empty, and epoch 3 replaced it.
+  @Test
+  void aReaderThatPassedAGapIsNotToldOfATruncation() {
+    ServedPartition served = servedWithGap("restored");
+    assertThat(served.endOf(2)).isEqualTo(new PartitionLog.EpochEnd(1, 1_000));
+    assertThat(served.endOf(1)).as("before the loss").isEqualTo(new PartitionLog.EpochEnd(1, 10));
+  }
+
+  @Test
+  void aMirrorsJumpBelongsToTheEpochBeforeIt() {
+    assertThat(servedWithGap(MirrorPartition.GAP_REASON).endOf(1))
+        .isEqualTo(new PartitionLog.EpochEnd(1, 1_000));
+  }
+
+  private ServedPartition servedWithGap(String reason) {
+    return served(
+        new PartitionRecord(
+            0,
+            0,
+            TreePVector.from(List.of(segment(1, 1, 0, 10), segment(3, 3, 1_000, -1))),
+            TreePVector.singleton(new ForcedGap(new SegmentId(1), 10, 1_000, reason)),
+            null,
+            ReplicaAssignment.AUTOMATIC,
+            CompactionState.NONE),
+        _ -> {});
   }
 
   @Test
