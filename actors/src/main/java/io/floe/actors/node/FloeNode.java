@@ -8,6 +8,7 @@ import io.floe.actors.metadata.MetadataSettings;
 import io.floe.actors.partition.PartitionDirectory;
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.tiering.TieringSettings;
+import io.floe.api.jobs.Jobs;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.RaftSettings;
 import io.floe.consensus.replication.core.WriterSettings;
@@ -244,6 +245,7 @@ public final class FloeNode implements AutoCloseable {
     } catch (IllegalArgumentException e) {
       throw new NodeStartException("the configuration is wrong: " + e.getMessage(), e);
     }
+    Jobs jobs = new Jobs(Thread.ofVirtual().factory());
     PlaneInUse plane = new PlaneInUse(dataPlane.keys(), security.reloadInterval());
     AtomicBoolean isClosed = new AtomicBoolean();
     CompletableFuture<LogService> ready = new CompletableFuture<>();
@@ -258,6 +260,7 @@ public final class FloeNode implements AutoCloseable {
             rack(floe.getString("node.rack")),
             topicDefaults,
             store,
+            jobs,
             lastStart,
             (clusterId, process, peers, onFailed) -> {
               LastStart.write(settings.dataDir(), process);
@@ -361,6 +364,7 @@ public final class FloeNode implements AutoCloseable {
       if (service == null) {
         TerminationDeadline.terminate(system, LEAVE_TIMEOUT);
         plane.close();
+        var _ = jobs.close(LAST_ANSWERS);
       }
     }
   }
@@ -609,6 +613,7 @@ public final class FloeNode implements AutoCloseable {
     TerminationDeadline.terminate(
         system, LEAVE_TIMEOUT.plusNanos(Math.max(0, deadlineNanos - System.nanoTime())));
     plane.close();
+    var _ = service.jobs().close(LAST_ANSWERS);
     store.close();
     generations.close();
     lock.close();

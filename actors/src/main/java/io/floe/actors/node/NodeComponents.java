@@ -222,6 +222,7 @@ final class NodeComponents {
             livenessView::get,
             status::get,
             plane.calls(),
+            parts.jobs(),
             new Metrics(parts.metricsRefreshInterval()),
             refusals,
             replication.operations(context.getSystem().scheduler()),

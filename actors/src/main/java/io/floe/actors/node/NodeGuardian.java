@@ -13,6 +13,7 @@ import io.floe.actors.partition.PartitionDirectory;
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.ScrubSettings;
 import io.floe.actors.tiering.TieringSettings;
+import io.floe.api.jobs.Jobs;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.Decision;
@@ -119,6 +120,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
       @Nullable String rack,
       SortedMap<String, String> topicDefaults,
       SegmentStore store,
+      Jobs jobs,
       @Nullable ProcessIncarnation lastStart,
       PlaneStarter planes,
       Duration goneAfter,

@@ -12,6 +12,7 @@ import io.floe.api.admin.Admin;
 import io.floe.api.admin.TieringAdmin;
 import io.floe.api.group.Groups;
 import io.floe.api.health.Findings;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
@@ -61,6 +62,7 @@ final class NodeLog implements LogService, Log {
   private final ProducerIds producerIds;
   private final NodeAdmin admin;
   private final PeerRpc peers;
+  private final Jobs jobs;
   private final Metrics metrics;
   private final Findings findings = new Findings();
   private final LimitRefusals refusals;
@@ -83,6 +85,7 @@ final class NodeLog implements LogService, Log {
       Supplier<@Nullable LivenessView> livenessView,
       Supplier<ClusterStatus> status,
       PeerRpc peers,
+      Jobs jobs,
       Metrics metrics,
       LimitRefusals refusals,
       ReplicationOperations replication,
@@ -92,6 +95,7 @@ final class NodeLog implements LogService, Log {
       Function<LogService, NodeTransactions> createTransactions) {
     this.clusterTls = clusterTls;
     this.peers = peers;
+    this.jobs = jobs;
     this.metrics = metrics;
     this.refusals = refusals;
     this.nodeId = nodeId;
@@ -211,6 +215,11 @@ final class NodeLog implements LogService, Log {
   @Override
   public MirrorMetadata mirrorMetadata() {
     return admin.mirrorMetadata();
+  }
+
+  @Override
+  public Jobs jobs() {
+    return jobs;
   }
 
   @Override

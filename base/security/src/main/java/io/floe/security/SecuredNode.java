@@ -8,6 +8,7 @@ import io.floe.api.admin.Loggers;
 import io.floe.api.admin.tunnel.RouteService;
 import io.floe.api.group.Groups;
 import io.floe.api.health.Findings;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.log.Log;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.Metrics;
@@ -186,6 +187,11 @@ public final class SecuredNode implements LogService, AutoCloseable {
   @Override
   public PeerRpc peers() {
     return node.peers();
+  }
+
+  @Override
+  public Jobs jobs() {
+    return node.jobs();
   }
 
   @Override

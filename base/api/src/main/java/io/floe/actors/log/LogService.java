@@ -5,6 +5,7 @@ import io.floe.api.admin.Loggers;
 import io.floe.api.admin.tunnel.RouteService;
 import io.floe.api.group.Groups;
 import io.floe.api.health.Findings;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.log.Log;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.mirror.MirrorMetadata;
@@ -36,6 +37,9 @@ public interface LogService {
   PeerRpc peers();
 
   Metrics metrics();
+
+  /// Runs the background work of every component, and ends it with the node.
+  Jobs jobs();
 
   /// Where components register the findings that only this node knows. The default is for logs in
   /// memory, which have no peers to report to.

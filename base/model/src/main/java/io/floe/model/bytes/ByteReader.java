@@ -109,7 +109,7 @@ public final class ByteReader {
     return checked(varInt(), elementBytesMin);
   }
 
-  private int checked(int count, int elementBytesMin) {
+  int checked(int count, int elementBytesMin) {
     if (count < 0 || (long) count * elementBytesMin > buffer.remaining()) {
       throw new MalformedBytes(
           count

@@ -19,6 +19,7 @@ import io.floe.api.group.GroupSummary;
 import io.floe.api.group.Groups;
 import io.floe.api.group.Membership;
 import io.floe.api.group.ShareGroups;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
@@ -96,6 +97,7 @@ final class RecordingNode implements LogService, AutoCloseable {
 
   private final Log log = recording(Log.class);
   private final Admin admin = recording(Admin.class);
+  private final Jobs jobs = new Jobs(Thread.ofVirtual().factory());
   private final Metrics metrics = new Metrics();
   private final Path dataDir;
 
@@ -262,6 +264,11 @@ final class RecordingNode implements LogService, AutoCloseable {
   @Override
   public PeerRpc peers() {
     return recording(PeerRpc.class);
+  }
+
+  @Override
+  public Jobs jobs() {
+    return jobs;
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.floe.actors.node.HostPort;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.group.Groups;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.limits.Limit;
 import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.Log;
@@ -75,6 +76,7 @@ public class MemoryLog implements LogService, Log, AutoCloseable {
   final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("memory-log").factory());
 
+  private final Jobs jobs = new Jobs(Thread.ofVirtual().factory());
   private final Metrics metrics = new Metrics();
   private final LimitRefusals refusals = new LimitRefusals();
   private final Map<PartitionId, MemoryPartition> partitions = new ConcurrentHashMap<>();
@@ -462,6 +464,11 @@ public class MemoryLog implements LogService, Log, AutoCloseable {
   }
 
   @Override
+  public Jobs jobs() {
+    return jobs;
+  }
+
+  @Override
   public Metrics metrics() {
     return metrics;
   }
@@ -503,5 +510,6 @@ public class MemoryLog implements LogService, Log, AutoCloseable {
   @Override
   public void close() {
     thread.shutdownNow();
+    var _ = jobs.close(Duration.ZERO);
   }
 }

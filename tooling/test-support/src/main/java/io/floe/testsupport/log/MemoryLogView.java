@@ -4,6 +4,7 @@ import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.group.Groups;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
@@ -59,6 +60,11 @@ public class MemoryLogView implements LogService, Log {
   @Override
   public Log log() {
     return this;
+  }
+
+  @Override
+  public Jobs jobs() {
+    return log.jobs();
   }
 
   @Override

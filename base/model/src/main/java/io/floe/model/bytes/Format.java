@@ -1,0 +1,76 @@
+package io.floe.model.bytes;
+
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/// The bytes of one type of value, in both directions. [Formats] has the basic formats and combines
+/// them.
+///
+/// Thread-safety: immutable. Errors: [MalformedBytes] when reading.
+public final class Format<T> {
+  private final Class<?> type;
+  private final int bytesMin;
+  private final BiConsumer<ByteWriter, T> writer;
+  private final Function<ByteReader, T> reader;
+
+  Format(
+      Class<?> type,
+      int bytesMin,
+      BiConsumer<ByteWriter, T> writer,
+      Function<ByteReader, T> reader) {
+    this.type = type;
+    this.bytesMin = bytesMin;
+    this.writer = writer;
+    this.reader = reader;
+  }
+
+  /// An irregular layout, written by hand.
+  ///
+  /// @param bytesMin the size of the smallest value, which bounds a hostile count of values
+  public static <T> Format<T> of(
+      Class<? super T> type,
+      int bytesMin,
+      BiConsumer<ByteWriter, T> writer,
+      Function<ByteReader, T> reader) {
+    return new Format<>(type, bytesMin, writer, reader);
+  }
+
+  /// The same bytes for another type.
+  public <U> Format<U> as(Class<? super U> other, Function<T, U> from, Function<U, T> to) {
+    return new Format<>(
+        other, bytesMin, (out, value) -> write(out, to.apply(value)), in -> from.apply(read(in)));
+  }
+
+  public ByteWriter write(ByteWriter out, T value) {
+    writer.accept(out, value);
+    return out;
+  }
+
+  public T read(ByteReader in) {
+    return reader.apply(in);
+  }
+
+  public byte[] encode(T value) {
+    return write(new ByteWriter(), value).toBytes();
+  }
+
+  /// Reads a value that fills the bytes. A value that its own type refuses is malformed too.
+  public T decode(byte[] bytes) {
+    ByteReader in = new ByteReader(bytes);
+    try {
+      T value = read(in);
+      in.end();
+      return value;
+    } catch (IllegalArgumentException invalid) {
+      throw new MalformedBytes(type.getSimpleName() + ": " + invalid.getMessage(), invalid);
+    }
+  }
+
+  public int bytesMin() {
+    return bytesMin;
+  }
+
+  Class<?> type() {
+    return type;
+  }
+}
