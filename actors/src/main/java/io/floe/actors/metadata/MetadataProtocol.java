@@ -100,7 +100,7 @@ public sealed interface MetadataProtocol {
     record Failed(String message) implements Notice {}
   }
 
-  // Messages between nodes. RaftSerializer has their formats; addresses are `host:port`.
+  // Messages between nodes. QuorumCodec has their formats; addresses are `host:port`.
 
   /// A message for this node's [QuorumMember].
   record Remote(QuorumMessage message) implements MetadataProtocol {}

@@ -19,9 +19,15 @@ import io.floe.model.ProcessIncarnation;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.bytes.MalformedBytes;
 import io.floe.model.metadata.ReplicaId;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.NotSerializableException;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +120,33 @@ class RaftSerializerTest {
         assertThat(expected).hasMessageContaining(manifest);
       }
     }
+  }
+
+  /// A line has a manifest, bytes and their message. Never change the bytes of a line.
+  @Test
+  void everyMessageKeepsItsGoldenBytes() throws IOException {
+    Set<Class<?>> seen = new HashSet<>();
+    try (InputStream in = getClass().getResourceAsStream("quorum-messages.txt")) {
+      for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList()) {
+        String[] parts = line.split(" ", 3);
+        byte[] bytes = HexFormat.of().parseHex(parts[1]);
+        Object read = serializer.fromBinary(bytes, parts[0]);
+        Object message = read instanceof MetadataProtocol.Remote remote ? remote.message() : read;
+        assertThat(message).hasToString(parts[2]);
+        assertThat(serializer.manifest(read)).isEqualTo(parts[0]);
+        assertThat(serializer.toBinary(read)).as(line).isEqualTo(bytes);
+        seen.add(message.getClass());
+      }
+    }
+    assertThat(seen).contains(QuorumMessage.class.getPermittedSubclasses());
+  }
+
+  @Test
+  void writesTextAsModifiedUtf8() throws NotSerializableException {
+    var refused = new MetadataProtocol.Remote(new QuorumMessage.RaiseRefused(1, "é\0😀"));
+    byte[] bytes = HexFormat.of().parseHex("01" + "0000000000000001" + "000ac3a9c080eda0bdedb880");
+    assertThat(serializer.toBinary(refused)).isEqualTo(bytes);
+    assertThat(serializer.fromBinary(bytes, "unraised")).isEqualTo(refused);
   }
 
   @Test

@@ -61,9 +61,10 @@ class TransactionRecordCodecTest {
   void laterVersionAndUnknownKindAreRefused() {
     assertThatThrownBy(() -> decode(bytes("02 03 0000000000004001")))
         .hasMessageContaining("has format version 2");
-    assertThatThrownBy(() -> decode(bytes("01 04"))).hasMessageContaining("kind 4");
+    assertThatThrownBy(() -> decode(bytes("01 04")))
+        .hasMessageContaining("unknown type 4 of TransactionRecord");
     assertThatThrownBy(() -> decode(bytes(ENTRY_BYTES.replace("03 00000021", "06 00000021"))))
-        .hasMessageContaining("state 6");
+        .hasMessageContaining("unknown code 6 of TransactionState");
   }
 
   @Test

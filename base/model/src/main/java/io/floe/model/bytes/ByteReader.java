@@ -85,18 +85,25 @@ public final class ByteReader {
 
   /// Reads bytes after their 32-bit length.
   public byte[] bytes() {
-    return take(count(1));
+    return raw(count(1));
   }
 
   /// Reads bytes after their [#var()] length.
   public byte[] varBytes() {
-    return take(varCount(1));
+    return raw(varCount(1));
   }
 
-  private byte[] take(int length) {
+  /// Reads bytes whose number the caller knows.
+  public byte[] raw(int length) {
+    need(length);
     byte[] bytes = new byte[length];
     buffer.get(bytes);
     return bytes;
+  }
+
+  /// Reads all bytes that are left.
+  public byte[] rest() {
+    return raw(buffer.remaining());
   }
 
   /// Reads the 32-bit count of the elements that follow, each of at least `elementBytesMin` bytes.

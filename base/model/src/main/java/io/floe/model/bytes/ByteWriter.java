@@ -10,6 +10,7 @@ public final class ByteWriter {
   private static final int VAR_BYTES_MAX = 9;
 
   private ByteBuffer buffer;
+  private int version;
 
   public ByteWriter() {
     this(256);
@@ -21,6 +22,17 @@ public final class ByteWriter {
 
   public int sizeBytes() {
     return buffer.position();
+  }
+
+  /// Writes the format version that everything after it has.
+  public ByteWriter writeVersion(int number) {
+    version = number;
+    return u8(number);
+  }
+
+  /// The version that was written.
+  public int version() {
+    return version;
   }
 
   public ByteWriter u8(int value) {
@@ -68,21 +80,21 @@ public final class ByteWriter {
   /// Writes UTF-8 after its 16-bit length.
   public ByteWriter text(String value) {
     byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
-    u16(bytes.length);
-    room(bytes.length).put(bytes);
-    return this;
+    return u16(bytes.length).raw(bytes);
   }
 
   /// Writes bytes after their 32-bit length.
   public ByteWriter bytes(byte[] value) {
-    i32(value.length);
-    room(value.length).put(value);
-    return this;
+    return i32(value.length).raw(value);
   }
 
   /// Writes bytes after their [#var] length.
   public ByteWriter varBytes(byte[] value) {
-    var(value.length);
+    return var(value.length).raw(value);
+  }
+
+  /// Writes bytes without their length.
+  public ByteWriter raw(byte[] value) {
     room(value.length).put(value);
     return this;
   }

@@ -2,6 +2,9 @@ package io.floe.model.bytes;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The basic formats, named after the methods of [ByteWriter], and the ways to combine formats.
@@ -24,10 +27,16 @@ public final class Formats {
       Format.of(byte[].class, 4, ByteWriter::bytes, ByteReader::bytes);
   public static final Format<byte[]> VAR_BYTES =
       Format.of(byte[].class, 1, ByteWriter::varBytes, ByteReader::varBytes);
+  public static final Format<UUID> UUID =
+      Format.of(
+          UUID.class,
+          16,
+          (out, id) -> out.i64(id.getMostSignificantBits()).i64(id.getLeastSignificantBits()),
+          in -> new UUID(in.i64(), in.i64()));
 
   private Formats() {}
 
-  /// A record's components, in the order of their declaration.
+  /// A record's components, in the order of their declaration, except for [Format#named] ones.
   ///
   /// Errors: `IllegalArgumentException` unless the fields match the components in number and type.
   public static <T extends Record> Format<T> record(Class<T> type, Format<?>... fields) {
@@ -71,5 +80,93 @@ public final class Formats {
           }
         },
         in -> in.flag() ? value.read(in) : null);
+  }
+
+  /// A value or null, which is stored as the value `none`.
+  @SuppressWarnings("NullAway") // Type arguments are not checked for null.
+  public static <T> Format<@Nullable T> nullAs(T none, Format<T> value) {
+    return new Format<>(
+        value.type(),
+        value.bytesMin(),
+        (out, given) -> value.write(out, given == null ? none : given),
+        in -> {
+          T stored = value.read(in);
+          return none.equals(stored) ? null : stored;
+        });
+  }
+
+  /// One byte with the code of an enum's constant.
+  public static <E extends Enum<E>> Format<E> coded(Class<E> type, ToIntFunction<E> code) {
+    E[] constants = type.getEnumConstants();
+    return Format.of(
+        type,
+        1,
+        (out, constant) -> out.u8(code.applyAsInt(constant)),
+        in -> constantOf(in.u8(), constants, code));
+  }
+
+  /// As [#coded], with the code 0 for null.
+  @SuppressWarnings("NullAway") // Type arguments are not checked for null.
+  public static <E extends Enum<E>> Format<@Nullable E> codedOrNull(
+      Class<E> type, ToIntFunction<E> code) {
+    E[] constants = type.getEnumConstants();
+    return new Format<>(
+        type,
+        1,
+        (out, constant) -> out.u8(constant == null ? 0 : code.applyAsInt(constant)),
+        in -> {
+          int stored = in.u8();
+          return stored == 0 ? null : constantOf(stored, constants, code);
+        });
+  }
+
+  private static <E extends Enum<E>> E constantOf(
+      int stored, E[] constants, ToIntFunction<E> code) {
+    for (E constant : constants) {
+      if (code.applyAsInt(constant) == stored) {
+        return constant;
+      }
+    }
+    throw new MalformedBytes(
+        "unknown code " + stored + " of " + constants[0].getDeclaringClass().getSimpleName());
+  }
+
+  /// A field that takes no bytes, and is read as `value`. A [Union] uses a case with such a field
+  /// only for the records that have this value.
+  ///
+  /// Errors: `IllegalArgumentException` when another value is written.
+  @SuppressWarnings("NullAway") // Type arguments are not checked for null.
+  public static Format<?> implied(@Nullable Object value) {
+    return new Format<Object>(
+            value == null ? Void.class : value.getClass(),
+            0,
+            (out, given) -> checkImplied(value, given),
+            in -> value)
+        .onlyFor(given -> Objects.equals(value, given));
+  }
+
+  /// A field that a version added. In bytes of an earlier [version][ByteReader#version] it is
+  /// missing, and read as `before`.
+  ///
+  /// Errors: `IllegalArgumentException` when another value is written in an earlier version.
+  @SuppressWarnings("NullAway") // Type arguments are not checked for null.
+  public static <T> Format<T> since(int version, Format<T> field, @Nullable T before) {
+    return new Format<>(
+        field.type(),
+        0,
+        (out, given) -> {
+          if (out.version() >= version) {
+            field.write(out, given);
+          } else {
+            checkImplied(before, given);
+          }
+        },
+        in -> in.version() >= version ? field.read(in) : before);
+  }
+
+  private static void checkImplied(@Nullable Object implied, @Nullable Object given) {
+    if (!Objects.equals(implied, given)) {
+      throw new IllegalArgumentException(given + " would be read as " + implied);
+    }
   }
 }

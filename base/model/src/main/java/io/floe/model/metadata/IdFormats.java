@@ -11,7 +11,6 @@ import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
 import io.floe.model.bytes.Format;
 import io.floe.model.bytes.Formats;
-import java.util.UUID;
 
 /// The formats of identities, which stored metadata and messages between nodes share.
 public final class IdFormats {
@@ -23,17 +22,23 @@ public final class IdFormats {
   public static final Format<ProcessIncarnation> PROCESS =
       I64.as(ProcessIncarnation.class, ProcessIncarnation::new, ProcessIncarnation::value);
   public static final Format<TopicId> TOPIC_ID =
-      Format.of(
-          TopicId.class,
-          16,
-          (out, id) ->
-              out.i64(id.value().getMostSignificantBits())
-                  .i64(id.value().getLeastSignificantBits()),
-          in -> new TopicId(new UUID(in.i64(), in.i64())));
+      Formats.UUID.as(TopicId.class, TopicId::new, TopicId::value);
   public static final Format<PartitionId> PARTITION =
       Formats.record(PartitionId.class, TOPIC_ID, I32);
-  public static final Format<ReplicaId> REPLICA = Formats.record(ReplicaId.class, NODE, STORE);
-  public static final Format<WriterId> WRITER = Formats.record(WriterId.class, NODE, PROCESS);
+
+  // Without reflection, because a snapshot has several of these for each segment.
+  public static final Format<ReplicaId> REPLICA =
+      Format.of(
+          ReplicaId.class,
+          12,
+          (out, id) -> out.i32(id.node().value()).i64(id.incarnation().value()),
+          in -> new ReplicaId(new NodeId(in.i32()), new StoreIncarnation(in.i64())));
+  public static final Format<WriterId> WRITER =
+      Format.of(
+          WriterId.class,
+          12,
+          (out, id) -> out.i32(id.node().value()).i64(id.incarnation().value()),
+          in -> new WriterId(new NodeId(in.i32()), new ProcessIncarnation(in.i64())));
 
   private IdFormats() {}
 }

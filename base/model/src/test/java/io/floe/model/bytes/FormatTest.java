@@ -4,9 +4,15 @@ import static io.floe.model.bytes.Formats.I32;
 import static io.floe.model.bytes.Formats.I64;
 import static io.floe.model.bytes.Formats.TEXT;
 import static io.floe.model.bytes.Formats.U16;
+import static io.floe.model.bytes.Formats.U8;
+import static io.floe.model.bytes.Formats.coded;
+import static io.floe.model.bytes.Formats.codedOrNull;
+import static io.floe.model.bytes.Formats.implied;
 import static io.floe.model.bytes.Formats.list;
+import static io.floe.model.bytes.Formats.nullAs;
 import static io.floe.model.bytes.Formats.nullable;
 import static io.floe.model.bytes.Formats.record;
+import static io.floe.model.bytes.Formats.since;
 import static io.floe.model.bytes.Formats.union;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -77,5 +83,71 @@ final class FormatTest {
         .hasMessageContaining("Line has no format");
     assertThatThrownBy(() -> union(Shape.class).add(1, Dot.class).add(2, Dot.class))
         .hasMessageContaining("twice");
+  }
+
+  private record Pair(int left, int right) {}
+
+  private enum Side {
+    LEFT,
+    RIGHT
+  }
+
+  @Test
+  void storesANamedFieldOutOfOrder() {
+    Format<Pair> swapped = record(Pair.class, U8.named("right"), U16);
+
+    assertThat(swapped.encode(new Pair(1, 2))).isEqualTo(hex("02 0001"));
+    assertThat(swapped.decode(hex("02 0001"))).isEqualTo(new Pair(1, 2));
+    assertThatThrownBy(() -> record(Pair.class, U8.named("middle"), U8))
+        .hasMessageContaining("middle is unknown");
+  }
+
+  @Test
+  void writesTheFirstCodeWhoseImpliedFieldsMatch() {
+    Format<Line> plain = record(Line.class, U8, implied(null), implied(List.of()));
+    Format<Shape> shapes =
+        union(Shape.class)
+            .add(1, Dot.class)
+            .add(2, plain)
+            .add(3, Line.class, U8, nullable(TEXT), list(U8, I64))
+            .build();
+    Line labelled = new Line(5, "a", List.of());
+
+    assertThat(shapes.encode(new Line(5, null, List.of()))).isEqualTo(hex("02 05"));
+    assertThat(shapes.decode(hex("02 05"))).isEqualTo(new Line(5, null, List.of()));
+    assertThat(shapes.encode(labelled)).isEqualTo(hex("03 05 01 0001 61 00"));
+    assertThatThrownBy(() -> plain.encode(labelled)).hasMessage("a would be read as null");
+    assertThatThrownBy(() -> union(Shape.class).add(1, Dot.class).add(2, plain).build())
+        .hasMessageContaining("Line has no format for all its values");
+  }
+
+  @Test
+  void anAddedFieldIsStoredFromItsVersionOnAndNeverDropped() {
+    Format<Pair> pair = record(Pair.class, U8, since(2, U8, 9));
+
+    for (String bytes : List.of("01 05", "02 05 09")) {
+      ByteReader in = new ByteReader(hex(bytes));
+      ByteWriter out = new ByteWriter().writeVersion(in.readVersion());
+      assertThat(pair.readToEnd(in)).isEqualTo(new Pair(5, 9));
+      assertThat(pair.write(out, new Pair(5, 9)).toBytes()).isEqualTo(hex(bytes));
+    }
+    assertThatThrownBy(() -> pair.write(new ByteWriter().writeVersion(1), new Pair(5, 6)))
+        .hasMessage("6 would be read as 9");
+  }
+
+  @Test
+  void storesConstantsAndNullAsCodes() {
+    Format<Side> side = coded(Side.class, each -> each == Side.LEFT ? 4 : 7);
+    Format<Side> optional = codedOrNull(Side.class, each -> each == Side.LEFT ? 4 : 7);
+
+    assertThat(side.encode(Side.RIGHT)).isEqualTo(hex("07"));
+    assertThat(optional.decode(hex("04"))).isEqualTo(Side.LEFT);
+    assertThat(optional.encode(null)).isEqualTo(hex("00"));
+    assertThat(optional.decode(hex("00"))).isNull();
+    assertThat(nullAs(3, U8).encode(null)).isEqualTo(hex("03"));
+    assertThat(nullAs(3, U8).decode(hex("03"))).isNull();
+    assertThatThrownBy(() -> side.decode(hex("00")))
+        .isInstanceOf(MalformedBytes.class)
+        .hasMessage("unknown code 0 of Side");
   }
 }

@@ -10,6 +10,7 @@ import io.floe.model.metadata.BrokerSettings;
 import io.floe.model.metadata.CompactionState;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ForcedGap;
+import io.floe.model.metadata.IdFormats;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.MetadataState.Draft;
 import io.floe.model.metadata.NodeRecord;
@@ -50,7 +51,7 @@ import org.pcollections.TreePVector;
 ///   0         1
 ///   +---------+-----------------------------------------------------
 ///   | version | pieces of this chunk …
-///   | 1 – 13  |
+///   | 1 – 14  |
 ///   +---------+-----------------------------------------------------
 ///
 ///   kind  piece       fields
@@ -69,20 +70,19 @@ import org.pcollections.TreePVector;
 ///                     version 3
 ///   9     group       text id, configs; since version 4
 ///   10    level       u16 feature level, if above 1; directly after the head; since version 7
-///   11    assignment  of the partition before it, see [AssignmentCodec]; since version 7
+///   11    assignment  of the partition before it; since version 7
 ///   12    user        user, see [SecurityCodec]; since version 8
 ///   13    acl         acl; since version 8
 ///   14    quotas      entity, quotas; since version 8
-///   15    compaction  of the partition before it, see [CompactionCodec]; since version 9
-///   16    settings    broker settings, see [BrokerSettingsCodec]; directly after the level; since
-///                     version 10
+///   15    compaction  of the partition before it; since version 9
+///   16    settings    broker settings; directly after the level; since version 10
 ///   17    tiering     state, see [TieringCodec]; since version 11
 ///   18    remote      of the segment before it, see [TieringCodec]; since version 11
 ///   19    schemas     see [SchemaCodec]; since version 12
 ///   20    mirrors     see [MirrorCodec]; since version 13
 /// ```
 ///
-/// Every piece begins with its kind (u8); the other forms are those of [MetadataCodec]. A chunk
+/// Every piece begins with its kind (u8); the other forms are those of [MetadataFormats]. A chunk
 /// holds whole pieces and is closed when it has 64 KiB; chunks come in order.
 ///
 /// Thread-safety: [#write] may run on any thread, on any state, while newer ones are made.
@@ -110,10 +110,10 @@ public final class MetadataSnapshot {
   private static final int MIRRORS = 20;
 
   private final Consumer<byte[]> chunks;
-  private final int version;
+  private final MetadataVersion version;
   private ByteWriter out;
 
-  private MetadataSnapshot(Consumer<byte[]> chunks, int version) {
+  private MetadataSnapshot(Consumer<byte[]> chunks, MetadataVersion version) {
     this.chunks = chunks;
     this.version = version;
     out = newChunk();
@@ -125,50 +125,50 @@ public final class MetadataSnapshot {
   }
 
   /// The lowest version that can say all of a state.
-  private static int versionOf(MetadataState state) {
+  private static MetadataVersion versionOf(MetadataState state) {
     if (SchemaCodec.needsVersion14(state.schemas())) {
-      return MetadataCodec.VERSION_14;
+      return MetadataVersion.V14;
     }
     if (!state.mirrors().equals(MirrorState.NONE)) {
-      return MetadataCodec.VERSION_13;
+      return MetadataVersion.V13;
     }
     if (state.schemas().revision() > 0) {
-      return MetadataCodec.VERSION_12;
+      return MetadataVersion.V12;
     }
     if (state.featureLevel().isAtLeast(FeatureLevel.TIERING)) {
-      return MetadataCodec.VERSION_11;
+      return MetadataVersion.V11;
     }
     if (state.security().quotas().values().stream()
         .anyMatch(quotas -> quotas.containsKey(QuotaKind.REQUEST_TIME))) {
-      return MetadataCodec.VERSION_10;
+      return MetadataVersion.V10;
     }
     if (!state.brokerSettings().equals(BrokerSettings.EMPTY)) {
-      return MetadataCodec.VERSION_10;
+      return MetadataVersion.V10;
     }
     if (state.featureLevel().isAtLeast(FeatureLevel.COMPACTION)
         && (hasCompaction(state) || hasRevisions(state))) {
-      return MetadataCodec.VERSION_9;
+      return MetadataVersion.V9;
     }
     if (!state.security().equals(SecurityState.EMPTY)) {
-      return MetadataCodec.VERSION_8;
+      return MetadataVersion.V8;
     }
     if (state.featureLevel() != FeatureLevel.INITIAL) {
-      return MetadataCodec.VERSION_7;
+      return MetadataVersion.V7;
     }
     if (!state.configuredGroups().isEmpty()) {
-      return MetadataCodec.VERSION_4;
+      return MetadataVersion.V4;
     }
-    int version = MetadataCodec.VERSION_1;
+    MetadataVersion version = MetadataVersion.V1;
     for (NodeRecord node : state.nodes()) {
-      version = Math.max(version, MetadataCodec.versionOf(node));
+      version = version.max(MetadataFormats.versionOf(node));
     }
     for (TopicRecord topic : state.topics()) {
       for (PartitionRecord partition : topic.partitions()) {
         if (partition.producersAtStart() != null) {
-          return MetadataCodec.VERSION_3;
+          return MetadataVersion.V3;
         }
         if (!partition.gaps().isEmpty()) {
-          version = MetadataCodec.VERSION_2;
+          version = MetadataVersion.V2;
         }
       }
     }
@@ -197,76 +197,77 @@ public final class MetadataSnapshot {
     head.i64(state.version()).i64(state.nextSegmentId());
     head.i32(state.nextEpoch()).i64(state.nextProducerId());
     if (state.featureLevel() != FeatureLevel.INITIAL) {
-      piece(LEVEL).u16(state.featureLevel().number());
+      MetadataFormats.LEVEL.write(piece(LEVEL), state.featureLevel());
     }
     if (!state.brokerSettings().equals(BrokerSettings.EMPTY)) {
-      BrokerSettingsCodec.writeSettings(piece(BROKER_SETTINGS), state.brokerSettings());
+      MetadataFormats.BROKER_SETTINGS.write(piece(BROKER_SETTINGS), state.brokerSettings());
     }
     if (!state.tiering().equals(TieringState.NONE)) {
-      TieringCodec.writeState(piece(TIERING), state.tiering());
+      TieringCodec.STATE.write(piece(TIERING), state.tiering());
     }
     for (NodeRecord node : state.nodes()) {
-      MetadataCodec.writeNode(piece(NODE), node, version);
+      MetadataFormats.NODE_RECORD.write(piece(NODE), node);
     }
     for (String group : state.configuredGroups()) {
-      MetadataCodec.writeConfigs(piece(GROUP).text(group), state.groupConfigs(group));
+      MetadataFormats.CONFIGS.write(piece(GROUP).text(group), state.groupConfigs(group));
     }
     SecurityState security = state.security();
     write(security);
-    if (version >= MetadataCodec.VERSION_12) {
+    if (version.isAtLeast(MetadataVersion.V12)) {
       SchemaCodec.writeState(state.schemas(), () -> piece(SCHEMAS));
     }
-    if (version >= MetadataCodec.VERSION_13) {
-      MirrorEvent.describe(state.mirrors(), event -> MirrorCodec.writeEvent(piece(MIRRORS), event));
+    if (version.isAtLeast(MetadataVersion.V13)) {
+      MirrorEvent.describe(
+          state.mirrors(), event -> MirrorCodec.EVENTS.format().write(piece(MIRRORS), event));
     }
     for (TopicRecord topic : state.topics()) {
       write(topic);
     }
     piece(END).i32(state.topicCount()).i32(state.partitionCount()).i32(state.segmentCount());
-    if (version >= MetadataCodec.VERSION_8) {
+    if (version.isAtLeast(MetadataVersion.V8)) {
       out.flag(security.hasHadUsers()).i32(security.users().size());
       out.i32(security.acls().size()).i32(security.quotas().size());
     }
-    if (version >= MetadataCodec.VERSION_12) {
+    if (version.isAtLeast(MetadataVersion.V12)) {
       out.i32((int) state.schemas().sizeBytes());
     }
-    if (version >= MetadataCodec.VERSION_13) {
+    if (version.isAtLeast(MetadataVersion.V13)) {
       Arrays.stream(MirrorCodec.counts(state.mirrors())).forEach(out::i32);
     }
     chunks.accept(out.toBytes());
   }
 
   private void write(SecurityState security) {
-    security.users().values().forEach(user -> SecurityCodec.writeUser(piece(USER), user));
-    security.acls().forEach(acl -> SecurityCodec.writeAcl(piece(ACL), acl));
+    security.users().values().forEach(user -> SecurityCodec.USER.write(piece(USER), user));
+    security.acls().forEach(acl -> SecurityCodec.ACL.write(piece(ACL), acl));
     for (var quotas : security.quotas().entrySet()) {
-      SecurityCodec.writeEntity(piece(QUOTAS), quotas.getKey());
-      SecurityCodec.writeQuotas(out, quotas.getValue());
+      SecurityCodec.QUOTA_ENTITY.write(piece(QUOTAS), quotas.getKey());
+      SecurityCodec.QUOTAS.write(out, quotas.getValue());
     }
   }
 
   private void write(TopicRecord topic) {
-    MetadataCodec.writeTopicId(piece(TOPIC), topic.id());
+    IdFormats.TOPIC_ID.write(piece(TOPIC), topic.id());
     out.text(topic.name()).u16(topic.replicationFactor());
-    MetadataCodec.writeConfigs(out, topic.configs());
+    MetadataFormats.CONFIGS.write(out, topic.configs());
     out.i64(topic.version());
     for (PartitionRecord partition : topic.partitions()) {
       piece(PARTITION).i64(partition.logStartOffset());
       for (ForcedGap gap : partition.gaps()) {
-        MetadataCodec.writeGap(piece(GAP), gap);
+        MetadataFormats.GAP.write(piece(GAP), gap);
       }
       if (!partition.assignment().isAutomatic()) {
-        AssignmentCodec.writeAssignment(piece(ASSIGNMENT), partition.assignment());
+        MetadataFormats.ASSIGNMENT.write(piece(ASSIGNMENT), partition.assignment());
       }
       if (!partition.compaction().equals(CompactionState.NONE)) {
-        CompactionCodec.writeState(piece(COMPACTION), partition.compaction());
+        MetadataFormats.COMPACTION.write(piece(COMPACTION), partition.compaction());
       }
       StoredProducers producers = partition.producersAtStart();
       if (producers != null) {
-        piece(PRODUCERS).bytes(producers.bytes());
+        MetadataFormats.PRODUCERS.write(piece(PRODUCERS), producers);
       }
       for (SegmentRecord segment : partition.chain()) {
-        MetadataCodec.writeSegment(piece(SEGMENT), segment);
+        MetadataFormats.SEGMENT_RECORD.write(piece(SEGMENT), segment);
         RemoteSegment remote = segment.remote();
         if (remote != null) {
           TieringCodec.writeRemote(piece(REMOTE), remote);
@@ -284,7 +285,7 @@ public final class MetadataSnapshot {
   }
 
   private ByteWriter newChunk() {
-    return new ByteWriter().u8(version);
+    return version.writer();
   }
 
   /// Puts a state together from its chunks, in order.
@@ -310,8 +311,7 @@ public final class MetadataSnapshot {
 
     /// Takes the next chunk.
     public void add(byte[] chunk) {
-      ByteReader in = new ByteReader(chunk);
-      MetadataCodec.checkVersion(in);
+      ByteReader in = MetadataVersion.reader(chunk);
       try {
         while (in.hasMore()) {
           readPiece(in, in.u8());
@@ -341,39 +341,40 @@ public final class MetadataSnapshot {
       }
       switch (kind) {
         case HEAD -> readHead(in);
-        case LEVEL -> draft.featureLevel = MetadataCodec.readLevel(in);
-        case BROKER_SETTINGS -> draft.putBrokerSettings(BrokerSettingsCodec.readSettings(in));
+        case LEVEL -> draft.featureLevel = MetadataFormats.LEVEL.read(in);
+        case BROKER_SETTINGS -> draft.putBrokerSettings(MetadataFormats.BROKER_SETTINGS.read(in));
         case NODE -> {
-          draft.putNode(MetadataCodec.readNode(in));
+          draft.putNode(MetadataFormats.NODE_RECORD.read(in));
         }
-        case GROUP -> draft.putGroupConfigs(in.text(), MetadataCodec.readConfigs(in));
+        case GROUP -> draft.putGroupConfigs(in.text(), MetadataFormats.CONFIGS.read(in));
         case TOPIC -> {
           finishTopic();
           topic =
               new OpenTopic(
-                  MetadataCodec.readTopicId(in),
+                  IdFormats.TOPIC_ID.read(in),
                   in.text(),
                   in.u16(),
-                  MetadataCodec.readConfigs(in),
+                  MetadataFormats.CONFIGS.read(in),
                   in.i64());
         }
         case PARTITION -> openTopic().beginPartition(in.i64());
-        case SEGMENT -> openTopic().addSegment(shared(MetadataCodec.readSegment(in)));
+        case SEGMENT -> openTopic().addSegment(shared(MetadataFormats.SEGMENT_RECORD.read(in)));
         case REMOTE -> openTopic().addRemote(in);
-        case TIERING -> draft.tiering = TieringCodec.readState(in);
-        case GAP -> openTopic().addGap(MetadataCodec.readGap(in));
-        case PRODUCERS -> openTopic().addProducers(StoredProducers.of(in.bytes()));
-        case ASSIGNMENT -> openTopic().addAssignment(AssignmentCodec.readAssignment(in));
-        case COMPACTION -> openTopic().addCompaction(CompactionCodec.readState(in));
+        case TIERING -> draft.tiering = TieringCodec.STATE.read(in);
+        case GAP -> openTopic().addGap(MetadataFormats.GAP.read(in));
+        case PRODUCERS -> openTopic().addProducers(MetadataFormats.PRODUCERS.read(in));
+        case ASSIGNMENT -> openTopic().addAssignment(MetadataFormats.ASSIGNMENT.read(in));
+        case COMPACTION -> openTopic().addCompaction(MetadataFormats.COMPACTION.read(in));
         case USER -> {
-          UserRecord user = SecurityCodec.readUser(in);
+          UserRecord user = SecurityCodec.USER.read(in);
           users = users.plus(user.name(), user);
         }
-        case ACL -> acls = acls.plus(SecurityCodec.readAcl(in));
+        case ACL -> acls = acls.plus(SecurityCodec.ACL.read(in));
         case QUOTAS ->
-            quotas = quotas.plus(SecurityCodec.readEntity(in), SecurityCodec.readQuotas(in));
+            quotas =
+                quotas.plus(SecurityCodec.QUOTA_ENTITY.read(in), SecurityCodec.QUOTAS.read(in));
         case SCHEMAS -> SchemaCodec.readPiece(in, schemas);
-        case MIRRORS -> draft.mirrors = MirrorCodec.readEvent(in).applyTo(draft.mirrors);
+        case MIRRORS -> draft.mirrors = MirrorCodec.EVENTS.format().read(in).applyTo(draft.mirrors);
         case END -> readEnd(in);
         default -> throw new MalformedBytes("metadata snapshot: unknown piece " + kind);
       }
@@ -420,15 +421,15 @@ public final class MetadataSnapshot {
       hasEnd = true;
       MetadataState state = draft.done();
       checkCounts(in, state.topicCount(), state.partitionCount(), state.segmentCount());
-      if (in.version() >= MetadataCodec.VERSION_8) {
+      if (in.version() >= MetadataVersion.V8.number()) {
         draft.security = new SecurityState(users, acls, quotas, in.flag());
         checkCounts(in, users.size(), acls.size(), quotas.size());
       }
-      if (in.version() >= MetadataCodec.VERSION_12) {
+      if (in.version() >= MetadataVersion.V12.number()) {
         draft.schemas = schemas.done();
         checkCounts(in, (int) draft.schemas.sizeBytes());
       }
-      if (in.version() >= MetadataCodec.VERSION_13) {
+      if (in.version() >= MetadataVersion.V13.number()) {
         checkCounts(in, MirrorCodec.counts(draft.mirrors));
       }
       in.end();

@@ -1,7 +1,22 @@
 package io.floe.consensus.metadata.core;
 
+import static io.floe.consensus.metadata.core.MetadataVersion.V12;
+import static io.floe.consensus.metadata.core.MetadataVersion.V14;
+import static io.floe.model.bytes.Formats.FLAG;
+import static io.floe.model.bytes.Formats.I32;
+import static io.floe.model.bytes.Formats.I64;
+import static io.floe.model.bytes.Formats.TEXT;
+import static io.floe.model.bytes.Formats.U8;
+import static io.floe.model.bytes.Formats.UUID;
+import static io.floe.model.bytes.Formats.coded;
+import static io.floe.model.bytes.Formats.codedOrNull;
+import static io.floe.model.bytes.Formats.implied;
+import static io.floe.model.bytes.Formats.list;
+import static io.floe.model.bytes.Formats.record;
+
 import io.floe.model.bytes.ByteReader;
 import io.floe.model.bytes.ByteWriter;
+import io.floe.model.bytes.Format;
 import io.floe.model.bytes.MalformedBytes;
 import io.floe.model.schema.CompatibilityLevel;
 import io.floe.model.schema.Fingerprint;
@@ -19,56 +34,66 @@ import io.floe.model.schema.SchemaState;
 import io.floe.model.schema.SchemaText;
 import io.floe.model.schema.StoredSchema;
 import io.floe.model.schema.Subject;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The stored form of the schema registry, since version 12.
+/// The formats of the schema registry: the changes in its command and event, and its snapshot
+/// pieces.
 ///
 /// ```
-///   command 44   i64 checked revision, change
-///   event 41     change
-///
-///   change       u8 1, text subject, i32 id, i32 version, fingerprint, schema
-///                u8 2, text subject, i32 version, u8 isPermanent
-///                u8 3, text subject, settings
-///                u8 4, i32 next id
-///                u8 5, text subject, settings, u8 validateNewSchemas   (since version 14)
-///                u8 6, i32 id, guid                                    (since version 14)
-///   guid         i64 high, i64 low
-///   fingerprint  i64 high, i64 low
-///   schema       u8 format, i32 length, zlib of UTF-8, i32 n, n × {text name, text subject, i32 version}
-///   settings     u8 compatibility, u8 normalize (1 false, 2 true), u8 mode; 0 is inherited
-///
-///   snapshot piece 19 begins with a u8, and its kinds come in this order:
+///   A snapshot piece begins with its kind (u8). The kinds come in this order:
 ///   1  head      i64 revision, i64 settings revision, i32 next id
-///   2  id        i32 id, fingerprint, u8 isSet, schema if so
-///   3  version   text subject, i64 subject's revision, i32 version, i32 id, u8 isDeleted
+///   2  id        i32 id, fingerprint, u8 isSet, schema without its fingerprint if so
+///   3  version   text subject, i64 subject's revision, version
 ///   4  settings  text subject, settings
-///   5  settings  text subject, settings, u8 validateNewSchemas; among kind 4, since version 14
-///   6  guid      i32 id, guid; since version 14
+///   5  settings  text subject, extended settings; among kind 4, since version 14
+///   6  guid      i32 id, uuid; since version 14
 /// ```
-///
-/// Formats, compatibility levels and modes count from 1, in the order of their enums.
-/// `validateNewSchemas` has the codes of `normalize`, and kind 5 is used only if it is set.
 final class SchemaCodec {
-  private static final int REFERENCE_BYTES_MIN = 2 + 2 + 4;
-  private static final List<SchemaFormat> FORMATS = List.of(SchemaFormat.values());
-  private static final List<CompatibilityLevel> LEVELS = List.of(CompatibilityLevel.values());
-  private static final List<RegistryMode> MODES = List.of(RegistryMode.values());
-  private static final List<Boolean> FLAGS = List.of(false, true);
+  // The constants of these enums count from 1, in the order of their declaration.
+  private static final Format<SchemaFormat> FORMAT =
+      coded(SchemaFormat.class, codes(SchemaFormat.values()));
+  private static final Format<?> COMPATIBILITY =
+      codedOrNull(CompatibilityLevel.class, codes(CompatibilityLevel.values()));
+  private static final Format<?> MODE =
+      codedOrNull(RegistryMode.class, codes(RegistryMode.values()));
+
+  /// 0 inherited, 1 false, 2 true.
+  private static final Format<@Nullable Boolean> OPTION =
+      U8.as(Boolean.class, SchemaCodec::option, SchemaCodec::codeOf);
+
+  private static final Format<RegistrySettings> SETTINGS =
+      record(RegistrySettings.class, COMPATIBILITY, OPTION, implied(null), MODE);
+  private static final Format<RegistrySettings> EXTENDED_SETTINGS =
+      record(
+          RegistrySettings.class, COMPATIBILITY, OPTION, MODE, OPTION.named("validateNewSchemas"));
+
+  private static final Format<Fingerprint> FINGERPRINT = record(Fingerprint.class, I64, I64);
+  private static final Format<List<SchemaReference>> REFERENCES =
+      list(I32, record(SchemaReference.class, TEXT, TEXT, I32));
+  private static final Format<Subject.Version> VERSION =
+      record(Subject.Version.class, I32, I32, FLAG);
+
+  private static final Format<StoredSchema> SCHEMA =
+      Format.of(
+          StoredSchema.class,
+          FINGERPRINT.bytesMin() + 9,
+          (out, schema) -> writeSchema(FINGERPRINT.write(out, schema.fingerprint()), schema),
+          in -> readSchema(in, FINGERPRINT.read(in)));
+
+  static final VersionedUnion<SchemaChange> CHANGES =
+      VersionedUnion.of(SchemaChange.class)
+          .add(1, V12, Register.class, TEXT, I32, I32, SCHEMA.named("schema"))
+          .add(2, V12, Delete.class, TEXT, I32, FLAG)
+          .add(3, V12, Configure.class, TEXT, SETTINGS)
+          .add(4, V12, SkipIds.class, I32)
+          .add(5, V14, Configure.class, TEXT, EXTENDED_SETTINGS)
+          .add(6, V14, ImportGuid.class, I32, UUID)
+          .build();
 
   private SchemaCodec() {}
-
-  /// The lowest version that can say all of a change.
-  static int versionOf(SchemaChange change) {
-    return change instanceof ImportGuid
-            || (change instanceof Configure configure && isExtended(configure.settings()))
-        ? MetadataCodec.VERSION_14
-        : MetadataCodec.VERSION_12;
-  }
 
   static boolean needsVersion14(SchemaState state) {
     return !state.importedGuids().isEmpty()
@@ -79,71 +104,28 @@ final class SchemaCodec {
     return settings.validateNewSchemas() != null;
   }
 
-  static void writeChange(ByteWriter out, SchemaChange change) {
-    switch (change) {
-      case Register(String subject, StoredSchema schema, int id, int version) -> {
-        writeFingerprint(out.u8(1).text(subject).i32(id).i32(version), schema.fingerprint());
-        writeSchema(out, schema);
-      }
-      case Delete(String subject, int version, boolean isPermanent) ->
-          out.u8(2).text(subject).i32(version).flag(isPermanent);
-      case Configure(String subject, RegistrySettings settings) ->
-          writeSettings(out.u8(isExtended(settings) ? 5 : 3).text(subject), settings);
-      case SkipIds(int nextId) -> out.u8(4).i32(nextId);
-      case ImportGuid(int id, UUID guid) -> writeGuid(out.u8(6).i32(id), guid);
-    }
-  }
-
-  static SchemaCommand readCommand(ByteReader in) {
-    long revision = in.i64();
-    return new SchemaCommand(readChange(in), revision);
-  }
-
-  static SchemaChange readChange(ByteReader in) {
-    int kind = in.u8();
-    return switch (kind) {
-      case 1 -> {
-        String subject = in.text();
-        int id = in.i32();
-        int version = in.i32();
-        yield new Register(subject, readSchema(in, readFingerprint(in)), id, version);
-      }
-      case 2 -> new Delete(in.text(), in.i32(), in.flag());
-      case 3, 5 -> new Configure(in.text(), readSettings(in, kind == 5));
-      case 4 -> new SkipIds(in.i32());
-      case 6 -> new ImportGuid(in.i32(), readGuid(in));
-      default -> throw new MalformedBytes("unknown kind " + kind + " of a schema change");
-    };
-  }
-
   /// @param piece begins the next piece
   static void writeState(SchemaState state, Supplier<ByteWriter> piece) {
     piece.get().u8(1).i64(state.revision()).i64(state.settingsRevision()).i32(state.nextId());
-    state
-        .fingerprints()
-        .forEach(
-            (id, fingerprint) -> {
-              StoredSchema schema = state.schema(id);
-              ByteWriter out = piece.get().u8(2).i32(id);
-              writeFingerprint(out, fingerprint);
-              out.flag(schema != null);
-              if (schema != null) {
-                writeSchema(out, schema);
-              }
-            });
-    for (Subject subject : state.subjects().values()) {
-      for (Subject.Version version : subject.all()) {
-        ByteWriter out = piece.get().u8(3).text(subject.name()).i64(subject.revision());
-        out.i32(version.number()).i32(version.id()).flag(version.isDeleted());
+    for (var entry : state.fingerprints().entrySet()) {
+      StoredSchema schema = state.schema(entry.getKey());
+      ByteWriter out = piece.get().u8(2).i32(entry.getKey());
+      FINGERPRINT.write(out, entry.getValue()).flag(schema != null);
+      if (schema != null) {
+        writeSchema(out, schema);
       }
     }
-    state
-        .settings()
-        .forEach(
-            (subject, settings) ->
-                writeSettings(
-                    piece.get().u8(isExtended(settings) ? 5 : 4).text(subject), settings));
-    state.importedGuids().forEach((id, guid) -> writeGuid(piece.get().u8(6).i32(id), guid));
+    for (Subject subject : state.subjects().values()) {
+      for (Subject.Version version : subject.all()) {
+        VERSION.write(piece.get().u8(3).text(subject.name()).i64(subject.revision()), version);
+      }
+    }
+    for (var entry : state.settings().entrySet()) {
+      boolean isExtended = isExtended(entry.getValue());
+      ByteWriter out = piece.get().u8(isExtended ? 5 : 4).text(entry.getKey());
+      (isExtended ? EXTENDED_SETTINGS : SETTINGS).write(out, entry.getValue());
+    }
+    state.importedGuids().forEach((id, guid) -> UUID.write(piece.get().u8(6).i32(id), guid));
   }
 
   static void readPiece(ByteReader in, SchemaState.Draft draft) {
@@ -156,80 +138,43 @@ final class SchemaCodec {
       }
       case 2 -> {
         int id = in.i32();
-        Fingerprint fingerprint = readFingerprint(in);
+        Fingerprint fingerprint = FINGERPRINT.read(in);
         draft.putId(id, fingerprint);
         if (in.flag()) {
           draft.putSchema(id, readSchema(in, fingerprint));
         }
       }
-      case 3 ->
-          draft.putVersion(in.text(), in.i64(), new Subject.Version(in.i32(), in.i32(), in.flag()));
-      case 4, 5 -> draft.putSettings(in.text(), readSettings(in, kind == 5));
-      case 6 -> draft.putGuid(in.i32(), readGuid(in));
+      case 3 -> draft.putVersion(in.text(), in.i64(), VERSION.read(in));
+      case 4 -> draft.putSettings(in.text(), SETTINGS.read(in));
+      case 5 -> draft.putSettings(in.text(), EXTENDED_SETTINGS.read(in));
+      case 6 -> draft.putGuid(in.i32(), UUID.read(in));
       default -> throw new MalformedBytes("metadata snapshot: unknown schema piece " + kind);
     }
   }
 
-  private static void writeFingerprint(ByteWriter out, Fingerprint fingerprint) {
-    out.i64(fingerprint.high()).i64(fingerprint.low());
-  }
-
-  private static Fingerprint readFingerprint(ByteReader in) {
-    return new Fingerprint(in.i64(), in.i64());
-  }
-
   private static void writeSchema(ByteWriter out, StoredSchema schema) {
-    out.u8(code(FORMATS, schema.format())).bytes(schema.text().compressed());
-    out.i32(schema.references().size());
-    schema
-        .references()
-        .forEach(each -> out.text(each.name()).text(each.subject()).i32(each.version()));
+    FORMAT.write(out, schema.format()).bytes(schema.text().compressed());
+    REFERENCES.write(out, schema.references());
   }
 
   private static StoredSchema readSchema(ByteReader in, Fingerprint fingerprint) {
-    SchemaFormat format = value(FORMATS, in.u8());
-    if (format == null) {
-      throw new MalformedBytes("a schema has no format");
+    return new StoredSchema(
+        FORMAT.read(in), SchemaText.ofCompressed(in.bytes()), REFERENCES.read(in), fingerprint);
+  }
+
+  private static <E> ToIntFunction<E> codes(E[] constants) {
+    List<E> order = List.of(constants);
+    return constant -> order.indexOf(constant) + 1;
+  }
+
+  private static int codeOf(@Nullable Boolean option) {
+    return option == null ? 0 : option ? 2 : 1;
+  }
+
+  private static @Nullable Boolean option(int code) {
+    if (code > 2) {
+      throw new MalformedBytes("unknown code " + code + " of an option");
     }
-    SchemaText text = SchemaText.ofCompressed(in.bytes());
-    List<SchemaReference> references = new ArrayList<>();
-    for (int left = in.count(REFERENCE_BYTES_MIN); left > 0; left--) {
-      references.add(new SchemaReference(in.text(), in.text(), in.i32()));
-    }
-    return new StoredSchema(format, text, references, fingerprint);
-  }
-
-  private static void writeSettings(ByteWriter out, RegistrySettings settings) {
-    out.u8(code(LEVELS, settings.compatibility())).u8(code(FLAGS, settings.normalize()));
-    out.u8(code(MODES, settings.mode()));
-    if (isExtended(settings)) {
-      out.u8(code(FLAGS, settings.validateNewSchemas()));
-    }
-  }
-
-  private static RegistrySettings readSettings(ByteReader in, boolean isExtended) {
-    CompatibilityLevel level = value(LEVELS, in.u8());
-    Boolean normalize = value(FLAGS, in.u8());
-    RegistryMode mode = value(MODES, in.u8());
-    return new RegistrySettings(level, normalize, isExtended ? value(FLAGS, in.u8()) : null, mode);
-  }
-
-  private static void writeGuid(ByteWriter out, UUID guid) {
-    out.i64(guid.getMostSignificantBits()).i64(guid.getLeastSignificantBits());
-  }
-
-  private static UUID readGuid(ByteReader in) {
-    return new UUID(in.i64(), in.i64());
-  }
-
-  private static <T> int code(List<T> values, @Nullable T value) {
-    return value == null ? 0 : values.indexOf(value) + 1;
-  }
-
-  private static <T> @Nullable T value(List<T> values, int code) {
-    if (code > values.size()) {
-      throw new MalformedBytes("code " + code + " is none of " + values);
-    }
-    return code == 0 ? null : values.get(code - 1);
+    return code == 0 ? null : code == 2;
   }
 }
