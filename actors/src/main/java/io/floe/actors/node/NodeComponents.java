@@ -43,7 +43,6 @@ import io.floe.api.health.Findings;
 import io.floe.api.limits.LimitRefusals;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.Metrics;
-import io.floe.api.peer.PeerService;
 import io.floe.consensus.placement.ClusterStatus;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.StartupRecovery;
@@ -269,10 +268,7 @@ final class NodeComponents {
   private void startCompaction(CompactionParts parts) {
     ActorRef<Compactor.Command> compactor =
         spawnWatched(Compactor.create(parts, compaction), "compaction");
-    plane
-        .calls()
-        .serve(
-            PeerService.COMPACTION, new CompactionServer(parts, compactor, replication.puller()));
+    new CompactionServer(parts, compactor, replication.puller()).serve();
   }
 
   private void registerMetricsAndFindings(NodeGuardian.Parts parts) {

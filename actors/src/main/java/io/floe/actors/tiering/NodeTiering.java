@@ -7,7 +7,6 @@ import io.floe.actors.partition.Retention;
 import io.floe.actors.partition.SegmentUploads;
 import io.floe.actors.partition.UploadWatch;
 import io.floe.api.admin.TieringAdmin;
-import io.floe.api.peer.PeerService;
 import io.floe.consensus.tiering.TieringException;
 import io.floe.model.ObjectKey;
 import io.floe.model.metadata.MetadataState;
@@ -64,7 +63,7 @@ public final class NodeTiering {
     node.findings().register(health);
     node.metrics().register(health);
     LeaderRequests leaders = new LeaderRequests(parts, node, host);
-    node.peers().serve(PeerService.TIERING, leaders);
+    leaders.serve();
     if (tier != null) {
       node.findings().register(watch);
       node.metrics().register(watch);

@@ -2,17 +2,16 @@ package io.floe.actors.transaction;
 
 import io.floe.api.log.MetadataView;
 import io.floe.api.peer.LeaderCalls;
+import io.floe.api.peer.PeerCall;
 import io.floe.api.peer.PeerRpc;
-import io.floe.api.peer.PeerService;
+import io.floe.api.peer.Peers;
 import io.floe.api.transaction.TransactionException;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.TopicNames;
-import io.floe.model.transaction.Marker;
 import io.floe.model.transaction.TransactionError;
-import java.nio.ByteBuffer;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +19,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +27,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: any thread.
 final class CoordinatorRouter {
-  /// An append waits for as long as too few replicas answer. A caller does not.
-  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
-
   private final MetadataView view;
-  private final PeerRpc peers;
+  private final Peers peers;
   private final MarkerSender markers;
   private final ActorRef<CoordinatorActor.Command> actor;
 
@@ -43,13 +38,21 @@ final class CoordinatorRouter {
       MarkerSender markers,
       ActorRef<CoordinatorActor.Command> actor) {
     this.view = view;
-    this.peers = peers;
+    this.peers = Peers.inline(peers);
     this.markers = markers;
     this.actor = actor;
   }
 
   void start() {
-    peers.serve(PeerService.TRANSACTIONS, (_, request, reply) -> serve(request, reply));
+    List<PeerCall.Handler<?, ?>> handlers = new ArrayList<>();
+    handlers.add(
+        PeerMessages.MARKERS.asyncHandler(
+            (_, request) -> markers.writeHere(request.marker(), request.partitions())));
+    for (var call : PeerMessages.TO_COORDINATOR) {
+      handlers.add(
+          call.asyncHandler((_, request) -> callHere(request.partition(), request.call())));
+    }
+    peers.serve(handlers.toArray(PeerCall.Handler<?, ?>[]::new));
     view.onMetadataChange(this::wakeIfUsed);
     wakeIfUsed();
   }
@@ -80,50 +83,21 @@ final class CoordinatorRouter {
   }
 
   /// Calls a coordinator on any node.
-  ///
-  /// @param decode reads another node's answer
-  <T> CompletionStage<T> call(int index, CoordinatorCall<T> call, Function<ByteBuffer, T> decode) {
+  <T> CompletionStage<T> call(int index, CoordinatorCall<T> call) {
     return LeaderCalls.forward(
         view,
         new PartitionId(TopicId.TRANSACTION_STATE, index),
         () -> noLeader(index),
         () -> callHere(index, call),
-        leader -> {
-          ByteBuffer request = PeerMessages.request(new PeerMessages.ToCoordinator(index, call));
-          return peers
-              .call(leader, PeerService.TRANSACTIONS, request, CALL_TIMEOUT)
-              .thenApply(decode);
-        });
+        leader ->
+            peers.call(
+                leader, PeerMessages.carrying(call), new PeerMessages.ToCoordinator(index, call)));
   }
 
   <T> CompletionStage<T> callHere(int index, CoordinatorCall<T> call) {
     CompletableFuture<T> result = new CompletableFuture<>();
     actor.tell(new CoordinatorActor.Call<>(index, call, result));
-    return result.orTimeout(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  private void serve(ByteBuffer request, PeerRpc.Reply reply) {
-    CompletableFuture.completedStage(request)
-        .thenCompose(bytes -> answer(PeerMessages.readRequest(bytes)))
-        .exceptionally(
-            failure -> {
-              TransactionException refusal = refusal(failure);
-              return PeerMessages.failure(refusal.error(), String.valueOf(refusal.getMessage()));
-            })
-        .thenAccept(reply::send);
-  }
-
-  private CompletionStage<ByteBuffer> answer(PeerMessages.Request request) {
-    return switch (request) {
-      case PeerMessages.Markers(Marker marker, List<PartitionId> partitions) ->
-          markers.writeHere(marker, partitions).thenApply(PeerMessages::committed);
-      case PeerMessages.ToCoordinator(int index, CoordinatorCall.Decide call) ->
-          callHere(index, call).thenApply(PeerMessages::answer);
-      case PeerMessages.ToCoordinator(int index, CoordinatorCall.Describe call) ->
-          callHere(index, call).thenApply(PeerMessages::descriptions);
-      case PeerMessages.ToCoordinator(int index, CoordinatorCall.ListAfter call) ->
-          callHere(index, call).thenApply(PeerMessages::descriptions);
-    };
+    return result.orTimeout(PeerMessages.COORDINATOR_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /// Any failure that is not a refusal leaves the outcome unknown, and the call may be repeated.

@@ -8,15 +8,13 @@ import io.floe.api.peer.LeaderCalls;
 import io.floe.api.peer.LeaderOutcome;
 import io.floe.api.peer.LeaderRequest;
 import io.floe.api.peer.PeerRpc;
-import io.floe.api.peer.PeerService;
+import io.floe.api.peer.Peers;
 import io.floe.api.transaction.OffsetsParticipant;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.transaction.Marker;
-import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -39,16 +37,14 @@ final class MarkerSender {
   /// A partition that takes longer is reported as failed, so that the others' results get through.
   private static final long WRITE_TIMEOUT_MILLIS = 3_000;
 
-  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(4);
-
   private final Log log;
-  private final PeerRpc peers;
+  private final Peers peers;
   private final LeaderCalls leaders;
   private volatile @Nullable OffsetsParticipant offsets;
 
   MarkerSender(Log log, PeerRpc peers) {
     this.log = log;
-    this.peers = peers;
+    this.peers = Peers.inline(peers);
     this.leaders = LeaderCalls.toLeaders(log);
   }
 
@@ -95,12 +91,11 @@ final class MarkerSender {
         return write(marker, id)
             .thenApply(isCommitted -> Map.of(id, new LeaderOutcome.Answered<>(isCommitted)));
       }
-      ByteBuffer request = PeerMessages.request(new PeerMessages.Markers(marker, ids));
       return peers
-          .call(leader, PeerService.TRANSACTIONS, request, CALL_TIMEOUT)
+          .call(leader, PeerMessages.MARKERS, new PeerMessages.Markers(marker, ids))
           .thenApply(
               response -> {
-                Set<PartitionId> committed = new HashSet<>(PeerMessages.readCommitted(response));
+                Set<PartitionId> committed = new HashSet<>(response);
                 Map<PartitionId, LeaderOutcome<Boolean>> outcomes = new HashMap<>();
                 ids.forEach(
                     id -> outcomes.put(id, new LeaderOutcome.Answered<>(committed.contains(id))));

@@ -20,7 +20,6 @@ import io.floe.model.transaction.ProducerIdentity;
 import io.floe.model.transaction.Resolution;
 import io.floe.model.transaction.TransactionDescription;
 import io.floe.model.transaction.TransactionError;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,7 +28,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -226,8 +224,7 @@ public final class NodeTransactions implements Transactions, Verifier {
               ? CompletableFuture.completedFuture(Optional.empty())
               : call(
                       partitionOf(transactionalId, state),
-                      new CoordinatorCall.Describe(transactionalId),
-                      PeerMessages::readDescriptions)
+                      new CoordinatorCall.Describe(transactionalId))
                   .thenApply(found -> found.stream().findFirst());
         });
   }
@@ -256,7 +253,7 @@ public final class NodeTransactions implements Transactions, Verifier {
   private CompletionStage<List<TransactionDescription>> listRest(
       int index, List<TransactionDescription> found) {
     String last = found.isEmpty() ? "" : found.getLast().transactionalId();
-    return call(index, new CoordinatorCall.ListAfter(last), PeerMessages::readDescriptions)
+    return call(index, new CoordinatorCall.ListAfter(last))
         .thenCompose(
             page ->
                 found.addAll(page)
@@ -285,7 +282,7 @@ public final class NodeTransactions implements Transactions, Verifier {
   }
 
   private CompletionStage<TransactionAnswer> ask(int index, TransactionRequest request) {
-    return call(index, new CoordinatorCall.Decide(request), PeerMessages::readAnswer)
+    return call(index, new CoordinatorCall.Decide(request))
         .thenApply(
             answer -> {
               if (answer instanceof TransactionAnswer.Refused refused) {
@@ -295,9 +292,8 @@ public final class NodeTransactions implements Transactions, Verifier {
             });
   }
 
-  private <T> CompletionStage<T> call(
-      int index, CoordinatorCall<T> call, Function<ByteBuffer, T> decode) {
-    return forwarding == null ? router.call(index, call, decode) : router.callHere(index, call);
+  private <T> CompletionStage<T> call(int index, CoordinatorCall<T> call) {
+    return forwarding == null ? router.call(index, call) : router.callHere(index, call);
   }
 
   /// No message between nodes holds a longer id. The coordinator has a limit of its own.

@@ -11,11 +11,13 @@ import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.bytes.MalformedBytes;
 import io.floe.model.metadata.CompactionState;
 import io.floe.model.metadata.ReplicaId;
-import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -24,11 +26,12 @@ class CompactionCodecTest {
   private static final String PARTITION_HEX = "0000000000000001 0000000000000002 00000003";
 
   private static void assertBytes(CompactionMessage message, String hex) {
-    ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(hex.replace(" ", "")));
-    assertThat(CompactionCodec.encode(message)).isEqualTo(bytes);
-    assertThat(CompactionCodec.decode(bytes)).isEqualTo(message);
-    assertThatThrownBy(() -> CompactionCodec.decode(bytes.limit(bytes.limit() - 1)))
-        .isInstanceOf(IllegalArgumentException.class);
+    byte[] bytes = HexFormat.of().parseHex(hex.replace(" ", ""));
+    assertThat(CompactionCodec.MESSAGE.encode(message)).isEqualTo(bytes);
+    assertThat(CompactionCodec.MESSAGE.decode(bytes)).isEqualTo(message);
+    assertThat(CompactionCalls.CALL.response().encode(Optional.of(message))).isEqualTo(bytes);
+    assertThatThrownBy(() -> CompactionCodec.MESSAGE.decode(Arrays.copyOf(bytes, bytes.length - 1)))
+        .isInstanceOf(MalformedBytes.class);
   }
 
   @Test
@@ -74,9 +77,42 @@ class CompactionCodecTest {
 
   @Test
   void anotherVersionOrKindIsRefused() {
-    assertThatThrownBy(() -> CompactionCodec.decode(ByteBuffer.wrap(new byte[] {2, 5})))
+    assertThatThrownBy(() -> CompactionCodec.MESSAGE.decode(new byte[] {2, 5}))
         .hasMessageContaining("version 2");
-    assertThatThrownBy(() -> CompactionCodec.decode(ByteBuffer.wrap(new byte[] {1, 99})))
-        .hasMessageContaining("kind 99");
+    assertThatThrownBy(() -> CompactionCodec.MESSAGE.decode(new byte[] {1, 99}))
+        .hasMessageContaining(" 99");
+  }
+
+  @Test
+  void aProblemIsModifiedUtf8AndMayBeMissing() {
+    assertBytes(
+        new CompactionMessage.Described(
+            List.of(
+                new PartitionCompaction(
+                    17,
+                    new NodeId(18),
+                    PartitionCompaction.State.SCANNING,
+                    19,
+                    20,
+                    21,
+                    0.25,
+                    null,
+                    "\0\uD83D\uDE00",
+                    List.of()),
+                new PartitionCompaction(
+                    22,
+                    new NodeId(23),
+                    PartitionCompaction.State.QUEUED,
+                    24,
+                    25,
+                    26,
+                    1,
+                    null,
+                    null,
+                    List.of()))),
+        "0104 0002 00000011 00000012 02 0000000000000013 0000000000000014"
+            + " 0000000000000015 3fd0000000000000 00 01 0008 c080 eda0bd edb880 0000"
+            + " 00000016 00000017 01 0000000000000018 0000000000000019 000000000000001a"
+            + " 3ff0000000000000 00 00 0000");
   }
 }

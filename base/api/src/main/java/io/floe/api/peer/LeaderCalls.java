@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -143,6 +142,51 @@ public final class LeaderCalls {
     return attempt(partitions, request, outcomes).thenApply(done -> outcomes);
   }
 
+  /// Makes one attempt with a call whose response has an entry for each partition that the node
+  /// leads.
+  ///
+  /// @param partitionsMax the most partitions in one request
+  /// @param request makes the request for some partitions of one leader
+  /// @return the entries of the partitions that were answered
+  public <Q, A> CompletableFuture<Map<PartitionId, A>> ask(
+      Collection<PartitionId> partitions,
+      Peers peers,
+      PeerCall<Q, Map<PartitionId, A>> call,
+      int partitionsMax,
+      Function<List<PartitionId>, Q> request) {
+    LeaderRequest<A> calling =
+        new LeaderRequest<>() {
+          @Override
+          public CompletionStage<Map<PartitionId, LeaderOutcome<A>>> send(
+              NodeId leader, List<PartitionId> led) {
+            return peers.call(leader, call, request.apply(led)).thenApply(LeaderCalls::answered);
+          }
+
+          @Override
+          public int partitionsMax(NodeId leader) {
+            return partitionsMax;
+          }
+        };
+    return ask(partitions, calling).thenApply(LeaderCalls::answers).toCompletableFuture();
+  }
+
+  private static <A> Map<PartitionId, A> answers(Map<PartitionId, LeaderOutcome<A>> outcomes) {
+    Map<PartitionId, A> answers = new HashMap<>();
+    outcomes.forEach(
+        (id, outcome) -> {
+          if (outcome instanceof Answered<A> answered) {
+            answers.put(id, answered.value());
+          }
+        });
+    return answers;
+  }
+
+  private static <A> Map<PartitionId, LeaderOutcome<A>> answered(Map<PartitionId, A> entries) {
+    Map<PartitionId, LeaderOutcome<A>> outcomes = new HashMap<>();
+    entries.forEach((id, entry) -> outcomes.put(id, new Answered<>(entry)));
+    return outcomes;
+  }
+
   /// Repeats by the rule. Later attempts start on the common pool.
   ///
   /// @return an outcome for each partition, in the given order
@@ -167,7 +211,7 @@ public final class LeaderCalls {
         .thenCompose(
             done -> {
               List<PartitionId> left = toRepeat(outcomes, retry);
-              long pauseNanos = retry.pauseNanos(attempts);
+              long pauseNanos = retry.backoff().pauseNanos(attempts);
               if (left.isEmpty() || reaches(pauseNanos, deadlineNanos)) {
                 return CompletableFuture.completedFuture(null);
               }
@@ -193,7 +237,7 @@ public final class LeaderCalls {
     for (int attempts = 1; ; attempts++) {
       start(group(left), request).forEach(response -> merge(response.join(), outcomes));
       left = toRepeat(outcomes, retry);
-      long pauseNanos = retry.pauseNanos(attempts);
+      long pauseNanos = retry.backoff().pauseNanos(attempts);
       if (left.isEmpty() || reaches(pauseNanos, deadlineNanos)) {
         return outcomes;
       }
@@ -223,7 +267,7 @@ public final class LeaderCalls {
       } else if (outcome == null) {
         outcome = new NotDone<>(NO_LEADER);
       }
-      long pauseNanos = retry.pauseNanos(attempts);
+      long pauseNanos = retry.backoff().pauseNanos(attempts);
       if (!isRepeated(topic, outcome, retry) || reaches(pauseNanos, deadlineNanos)) {
         return outcome;
       }
@@ -279,7 +323,8 @@ public final class LeaderCalls {
         .send(leader, partitions)
         .handle(
             (response, failure) -> {
-              LeaderOutcome<A> failed = failure == null ? null : request.failed(cause(failure));
+              LeaderOutcome<A> failed =
+                  failure == null ? null : request.failed(Peers.cause(failure));
               Map<PartitionId, LeaderOutcome<A>> outcomes = new HashMap<>();
               for (PartitionId id : partitions) {
                 LeaderOutcome<A> outcome = failed == null ? response.get(id) : failed;
@@ -292,11 +337,6 @@ public final class LeaderCalls {
               return outcomes;
             })
         .toCompletableFuture();
-  }
-
-  private static Throwable cause(Throwable failure) {
-    Throwable cause = failure.getCause();
-    return failure instanceof CompletionException && cause != null ? cause : failure;
   }
 
   private static <A> void merge(

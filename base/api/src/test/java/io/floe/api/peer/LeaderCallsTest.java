@@ -9,6 +9,7 @@ import com.sun.management.ThreadMXBean;
 import io.floe.api.peer.LeaderOutcome.Answered;
 import io.floe.api.peer.LeaderOutcome.NotDone;
 import io.floe.api.peer.LeaderOutcome.Unknown;
+import io.floe.model.Backoff;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import java.lang.management.ManagementFactory;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class LeaderCallsTest {
   private static final Duration PAUSE = Duration.ofNanos(1_000);
   private static final LeaderRetry IDEMPOTENT = LeaderRetry.idempotent(PAUSE);
-  private static final LeaderRetry AT_MOST_ONCE = new LeaderRetry(PAUSE, PAUSE, false);
+  private static final LeaderRetry AT_MOST_ONCE = new LeaderRetry(Backoff.constant(PAUSE), false);
   private final RuntimeException undone = new PeerRpcException("not connected", true);
   private final RuntimeException lost = new PeerRpcException("session lost", false);
 
@@ -336,13 +337,13 @@ class LeaderCallsTest {
 
   @Test
   void pausesDoubleUpToTheirLimit() {
-    LeaderRetry retry = new LeaderRetry(Duration.ofNanos(5), Duration.ofNanos(30), true);
+    Backoff backoff = new Backoff(Duration.ofNanos(5), Duration.ofNanos(30));
 
-    assertThat(IntStream.of(1, 2, 3, 4, 100).mapToObj(retry::pauseNanos))
+    assertThat(IntStream.of(1, 2, 3, 4, 100).mapToObj(backoff::pauseNanos))
         .containsExactly(5L, 10L, 20L, 30L, 30L);
     assertThatIllegalArgumentException().isThrownBy(() -> LeaderRetry.idempotent(Duration.ZERO));
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new LeaderRetry(PAUSE.multipliedBy(2), PAUSE, true));
+        .isThrownBy(() -> new Backoff(PAUSE.multipliedBy(2), PAUSE));
   }
 
   @Test

@@ -163,14 +163,14 @@ public final class ConsumerGroups implements AutoCloseable {
     sharePartitions =
         new SharePartitions(
             node, ShareSettings.queues(settings, coordinator), shareStates, configs::queue);
-    groups = new NodeGroups(log, node.peers(), this);
+    groups = new NodeGroups(node, this);
     transactional = new TransactionalOffsets(log, this, offsets);
     cursors = WriterSide.start(log, node.peers(), new GroupCursorStore(log, groups));
     cursorMoves = new CursorMoves(log, cursors);
     cursorCommits = new CursorCommits(service);
     mirroredCommits = new MirroredCommits(log, service);
     pace = new HeartbeatPace(settings.rebalanceHeartbeatInterval(), System.nanoTime());
-    logRanges = LogRangeServer.start(log, node.peers());
+    logRanges = LogRangeServer.start(node);
   }
 
   private GroupCoordinatorService service(
@@ -190,7 +190,7 @@ public final class ConsumerGroups implements AutoCloseable {
         .withPersister(persister())
         .withAuthorizerPlugin(
             access.isOn() ? Optional.of(RegexAuthorizer.plugin(access, metrics)) : Optional.empty())
-        .withPartitionMetadataClient(new EndOffsets(log, node.peers()))
+        .withPartitionMetadataClient(new EndOffsets(node))
         .build();
   }
 

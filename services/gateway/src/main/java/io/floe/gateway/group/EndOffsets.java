@@ -1,7 +1,7 @@
 package io.floe.gateway.group;
 
+import io.floe.actors.log.LogService;
 import io.floe.api.log.MetadataView;
-import io.floe.api.peer.PeerRpc;
 import io.floe.gateway.lag.Leaders;
 import io.floe.gateway.lag.LogRange;
 import io.floe.gateway.lag.Lookup;
@@ -26,9 +26,9 @@ final class EndOffsets implements PartitionMetadataClient {
   private final MetadataView log;
   private final Leaders leaders;
 
-  EndOffsets(MetadataView log, PeerRpc peers) {
-    this.log = log;
-    leaders = new Leaders(log, peers);
+  EndOffsets(LogService node) {
+    log = node.log();
+    leaders = new Leaders(node);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.floe.gateway.group;
 
+import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.ConfigUpdate;
@@ -13,7 +14,6 @@ import io.floe.api.group.GroupSetting;
 import io.floe.api.group.OffsetChange;
 import io.floe.api.group.OffsetReset;
 import io.floe.api.log.MetadataView;
-import io.floe.api.peer.PeerRpc;
 import io.floe.api.share.QueueStatus;
 import io.floe.gateway.lag.Leaders;
 import io.floe.gateway.lag.Lookup;
@@ -56,14 +56,14 @@ final class NodeGroupAdmin implements GroupAdmin {
   private final QueueStatuses queues;
 
   NodeGroupAdmin(
-      MetadataView log, PeerRpc peers, ConsumerGroups groups, NodeGroups anyCoordinator) {
-    this.log = log;
+      LogService node, QueueStatuses queues, ConsumerGroups groups, NodeGroups anyCoordinator) {
+    this.log = node.log();
     this.groups = groups;
-    leaders = new Leaders(log, peers);
+    leaders = new Leaders(node);
     reader = new GroupReader(groups, leaders);
     writer = new GroupWriter(groups, anyCoordinator);
     listings = new GroupListings(log, groups, reader, leaders);
-    queues = new QueueStatuses(log, peers);
+    this.queues = queues;
   }
 
   GroupListings listings() {

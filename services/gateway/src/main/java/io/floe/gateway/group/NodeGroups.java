@@ -1,5 +1,6 @@
 package io.floe.gateway.group;
 
+import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.group.CommitResult;
 import io.floe.api.group.CommittedOffset;
@@ -17,6 +18,7 @@ import io.floe.api.log.MetadataView;
 import io.floe.api.peer.LeaderCalls;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
+import io.floe.api.peer.Peers;
 import io.floe.api.share.QueueTopics;
 import io.floe.api.transaction.TransactionException;
 import io.floe.model.PartitionId;
@@ -62,14 +64,16 @@ final class NodeGroups implements Groups, QueueTopics {
 
   private final MetadataView log;
   private final PeerRpc peers;
+  private final Peers shareCalls;
   private final ConsumerGroups groups;
   private final NodeGroupAdmin admin;
 
-  NodeGroups(MetadataView log, PeerRpc peers, ConsumerGroups groups) {
-    this.log = log;
-    this.peers = peers;
+  NodeGroups(LogService node, ConsumerGroups groups) {
     this.groups = groups;
-    admin = new NodeGroupAdmin(log, peers, groups, this);
+    log = node.log();
+    peers = node.peers();
+    shareCalls = new Peers(peers, node.jobs().run("share-call"));
+    admin = new NodeGroupAdmin(node, new QueueStatuses(log, shareCalls), groups, this);
   }
 
   @Override
@@ -89,7 +93,7 @@ final class NodeGroups implements Groups, QueueTopics {
 
   @Override
   public CompletionStage<Optional<Set<String>>> readByShareGroups() {
-    return QueueTopicSurvey.ask(log, peers);
+    return QueueTopicSurvey.ask(log, shareCalls);
   }
 
   /// From now on this node answers the others.
@@ -99,7 +103,11 @@ final class NodeGroups implements Groups, QueueTopics {
     peers.serve(
         PeerService.GROUPS,
         (from, request, reply) -> new GroupRpc(groups).answer(from, request, reply));
-    QueueStatuses.serve(peers, admin.listings(), groups.sharePartitions()::status);
+    shareCalls.serve(
+        QueueStatuses.STATUS.handler(
+            request -> QueueStatuses.respond(request, groups.sharePartitions())),
+        QueueTopicSurvey.TOPICS.handler(
+            _ -> admin.listings().queueTopics(QueueTopicSurvey.BUDGET)));
   }
 
   @Override

@@ -1,16 +1,14 @@
 package io.floe.gateway.lag;
 
+import io.floe.actors.log.LogService;
 import io.floe.api.log.MetadataView;
 import io.floe.api.peer.LeaderCalls;
-import io.floe.api.peer.LeaderOutcome;
-import io.floe.api.peer.LeaderRequest;
-import io.floe.api.peer.PeerRpc;
-import io.floe.api.peer.PeerService;
+import io.floe.api.peer.Peers;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.OffsetGaps;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -21,17 +19,14 @@ public final class Leaders {
   /// Keeps a response below the transport's limit of 17 MiB.
   private static final int KEYS_MAX = 500_000;
 
-  /// For the way there and back.
-  private static final Duration GRACE = Duration.ofMillis(1_500);
-
   private final MetadataView log;
   private final LeaderCalls leaders;
-  private final PeerRpc peers;
+  private final Peers peers;
 
-  public Leaders(MetadataView log, PeerRpc peers) {
-    this.log = log;
-    this.leaders = LeaderCalls.toLeaders(log);
-    this.peers = peers;
+  public Leaders(LogService node) {
+    log = node.log();
+    leaders = LeaderCalls.toLeaders(log);
+    peers = new Peers(node.peers(), node.jobs().run("lag-call"));
   }
 
   /// The answers that came in time. A partition without a leader that answers is missing.
@@ -39,40 +34,24 @@ public final class Leaders {
   /// @param budget how long each leader may spend on lookups
   public Map<PartitionId, LogRange> ask(
       Lookup lookup, Map<PartitionId, Set<Long>> keys, Duration budget) {
-    LeaderRequest<LogRange> request =
-        (leader, led) -> {
-          Map<PartitionId, Set<Long>> share = new HashMap<>();
-          led.forEach(id -> share.put(id, keys.getOrDefault(id, Set.of())));
-          limit(share);
-          ByteBuffer bytes = LogRangeCodec.encode(new LogRangeCodec.Request(lookup, budget, share));
-          return peers
-              .call(leader, PeerService.LOG_RANGES, bytes, budget.plus(GRACE))
-              // A response can have megabytes, and arrives on a thread of the data plane.
-              .thenApplyAsync(Leaders::decode, Thread::startVirtualThread);
-        };
-    Map<PartitionId, LogRange> ranges = new HashMap<>();
-    leaders
-        .ask(keys.keySet(), request)
-        .toCompletableFuture()
-        .join()
-        .forEach(
-            (id, outcome) -> {
-              if (outcome instanceof LeaderOutcome.Answered<LogRange> answered) {
-                ranges.put(id, answered.value().with(OffsetGaps.of(log.metadata().partition(id))));
-              }
-            });
+    Map<PartitionId, LogRange> ranges =
+        leaders
+            .ask(
+                keys.keySet(),
+                peers,
+                LogRangeCodec.CALL.withTimeout(budget.plus(LogRangeCodec.GRACE)),
+                Integer.MAX_VALUE,
+                led -> new LogRangeCodec.Request(lookup, budget, share(keys, led)))
+            .join();
+    ranges.replaceAll((id, range) -> range.with(OffsetGaps.of(log.metadata().partition(id))));
     return ranges;
   }
 
-  private static Map<PartitionId, LeaderOutcome<LogRange>> decode(ByteBuffer response) {
-    Map<PartitionId, LeaderOutcome<LogRange>> outcomes = new HashMap<>();
-    LogRangeCodec.decodeResponse(response)
-        .forEach((id, range) -> outcomes.put(id, new LeaderOutcome.Answered<>(range)));
-    return outcomes;
-  }
-
-  /// The partitions beyond the limit still get their start and end.
-  private static void limit(Map<PartitionId, Set<Long>> share) {
+  /// The keys of one leader. The partitions beyond the limit still get their start and end.
+  private static Map<PartitionId, Set<Long>> share(
+      Map<PartitionId, Set<Long>> keys, List<PartitionId> led) {
+    Map<PartitionId, Set<Long>> share = new HashMap<>();
+    led.forEach(id -> share.put(id, keys.getOrDefault(id, Set.of())));
     long count = 0;
     for (Map.Entry<PartitionId, Set<Long>> entry : share.entrySet()) {
       count += entry.getValue().size();
@@ -80,5 +59,6 @@ public final class Leaders {
         entry.setValue(Set.of());
       }
     }
+    return share;
   }
 }

@@ -1,13 +1,12 @@
 package io.floe.gateway.lag;
 
+import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
-import io.floe.api.peer.PeerRpc;
-import io.floe.api.peer.PeerService;
+import io.floe.api.peer.Peers;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.PartitionRecord;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,13 +14,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Answers [Leaders] about the partitions that this node leads.
 ///
@@ -30,42 +27,24 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread-safety: any thread.
 public final class LogRangeServer implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(LogRangeServer.class);
   private static final int READERS = 2;
   private static final int WAITING_LOOKUPS_MAX = 100_000;
 
   private final Log log;
   private final RecordTimestamps timestamps = new RecordTimestamps();
-  private final ThreadPoolExecutor readers =
-      new ThreadPoolExecutor(
-          READERS,
-          READERS,
-          30,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(WAITING_LOOKUPS_MAX),
-          Thread.ofPlatform().daemon().name("floe-lag-reader-", 0).factory(),
-          new ThreadPoolExecutor.DiscardPolicy());
+  private final Executor readers;
+  private volatile boolean isClosed;
 
-  private LogRangeServer(Log log) {
-    this.log = log;
-    readers.allowCoreThreadTimeOut(true);
+  private LogRangeServer(LogService node) {
+    log = node.log();
+    readers = node.jobs().pool("lag-reader", READERS, WAITING_LOOKUPS_MAX);
   }
 
-  public static LogRangeServer start(Log log, PeerRpc peers) {
-    LogRangeServer server = new LogRangeServer(log);
-    peers.serve(
-        PeerService.LOG_RANGES,
-        (_, request, reply) -> Thread.startVirtualThread(() -> reply.send(server.answer(request))));
+  public static LogRangeServer start(LogService node) {
+    LogRangeServer server = new LogRangeServer(node);
+    new Peers(node.peers(), node.jobs().run("lag-call"))
+        .serve(LogRangeCodec.CALL.handler(request -> server.new Answer(request).await()));
     return server;
-  }
-
-  private ByteBuffer answer(ByteBuffer request) {
-    try {
-      return LogRangeCodec.encode(new Answer(LogRangeCodec.decodeRequest(request)).await());
-    } catch (RuntimeException e) {
-      LOG.atWarn().setCause(e).log("A request for the offsets of partitions failed");
-      return ByteBuffer.allocate(0);
-    }
   }
 
   /// The work on one request.
@@ -156,22 +135,24 @@ public final class LogRangeServer implements AutoCloseable {
     }
 
     private void read(LogRange range, long key, Supplier<@Nullable Long> lookup) {
-      lookups.add(
-          CompletableFuture.runAsync(
-              () -> {
-                Long result = System.nanoTime() - deadlineNanos < 0 ? lookup.get() : null;
-                if (result != null) {
-                  range.found().put(key, result);
-                }
-              },
-              readers));
+      Runnable read =
+          () -> {
+            Long result = !isClosed && System.nanoTime() - deadlineNanos < 0 ? lookup.get() : null;
+            if (result != null) {
+              range.found().put(key, result);
+            }
+          };
+      try {
+        lookups.add(CompletableFuture.runAsync(read, readers));
+      } catch (RejectedExecutionException _) {
+        // The response omits the key, as if its lookup were late.
+      }
     }
   }
 
-  /// Interrupts no reader, because that would close the segment file that it reads.
+  /// Skips the lookups that have not begun.
   @Override
   public void close() {
-    readers.shutdown();
-    readers.getQueue().clear();
+    isClosed = true;
   }
 }

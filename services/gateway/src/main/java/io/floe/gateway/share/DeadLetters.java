@@ -1,5 +1,10 @@
 package io.floe.gateway.share;
 
+import static io.floe.model.bytes.Formats.record;
+import static io.floe.model.bytes.MessageFormats.REST;
+import static io.floe.model.bytes.MessageFormats.REST_BUFFER;
+import static io.floe.model.metadata.IdFormats.PARTITION;
+
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
@@ -8,11 +13,12 @@ import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.peer.LeaderCalls;
-import io.floe.api.peer.PeerRpc;
+import io.floe.api.peer.PeerCall;
 import io.floe.api.peer.PeerService;
+import io.floe.api.peer.Peers;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
-import io.floe.model.TopicId;
+import io.floe.model.bytes.Format;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
@@ -23,7 +29,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -32,14 +37,26 @@ import org.jspecify.annotations.Nullable;
 
 /// Appends dead letters, on the leader of their partition.
 ///
-/// ```
-///   request:   topic id 16 | partition 4 | one record batch
-///   response:  nothing if the batch is committed, or else the reason in UTF-8
-/// ```
-///
 /// Thread-safety: any thread; nothing blocks.
 final class DeadLetters {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  record Append(PartitionId partition, ByteBuffer batch) {}
+
+  private static final Format<String> REASON =
+      REST.as(
+          String.class,
+          bytes -> new String(bytes, StandardCharsets.UTF_8),
+          reason -> reason.getBytes(StandardCharsets.UTF_8));
+
+  /// Its response is empty if the batch is committed, or else says why it may not be.
+  static final PeerCall<Append, String> APPEND =
+      PeerCall.of(
+              PeerService.DEAD_LETTERS,
+              record(Append.class, PARTITION, REST_BUFFER),
+              REASON,
+              TIMEOUT)
+          .onFailure(cause -> REASON.encode(reason(cause)));
 
   private final LogService node;
   private final QueueSettings settings;
@@ -68,42 +85,46 @@ final class DeadLetters {
       ShareReader reader,
       QueueConfig config,
       List<DeadLetter> letters) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          DeadLetterTarget target =
-              new DeadLetterTarget(
-                  target(Objects.requireNonNull(config.deadLetterTopic())),
-                  admission,
-                  node.log().metadata().featureLevel().isAtLeast(FeatureLevel.RELEASE_0_4));
-          DeadLetterBatch batch = new DeadLetterBatch(key, topic, letters, target, false);
-          ShareReader.Unreadable unreadable = null;
-          if (config.copiesRecords()) {
-            unreadable = addCopies(batch, reader, letters);
-          } else {
-            batch.addWithoutCopies(Long.MAX_VALUE);
-          }
-          DeadLetterBatch.Built built = batch.isEmpty() ? null : batch.build();
-          if (built == null && unreadable == null) {
-            largeCopies.acquireUninterruptibly();
-            try {
-              List<DeadLetter> first = letters.subList(0, 1);
-              batch = new DeadLetterBatch(key, topic, first, target, true);
-              unreadable = addCopies(batch, reader, first);
-              built = batch.isEmpty() ? null : batch.build();
-            } finally {
-              largeCopies.release();
-            }
-          }
-          if (built == null) {
-            return new Written(List.of(), unreadable);
-          }
-          int index = key.partition().index() % target.topic().partitions().size();
-          send(target.topic(), index, built.batch());
-          // Letters that did not fit come before the unreadable record, and must not be passed
-          // over.
-          return new Written(built.letters(), built.isWhole() ? unreadable : null);
-        },
-        Thread::startVirtualThread);
+    return node.jobs().run("dead-letters", () -> writeBatch(key, topic, reader, config, letters));
+  }
+
+  private Written writeBatch(
+      ShareKey key,
+      String topic,
+      ShareReader reader,
+      QueueConfig config,
+      List<DeadLetter> letters) {
+    DeadLetterTarget target =
+        new DeadLetterTarget(
+            target(Objects.requireNonNull(config.deadLetterTopic())),
+            admission,
+            node.log().metadata().featureLevel().isAtLeast(FeatureLevel.RELEASE_0_4));
+    DeadLetterBatch batch = new DeadLetterBatch(key, topic, letters, target, false);
+    ShareReader.Unreadable unreadable = null;
+    if (config.copiesRecords()) {
+      unreadable = addCopies(batch, reader, letters);
+    } else {
+      batch.addWithoutCopies(Long.MAX_VALUE);
+    }
+    DeadLetterBatch.Built built = batch.isEmpty() ? null : batch.build();
+    if (built == null && unreadable == null) {
+      largeCopies.acquireUninterruptibly();
+      try {
+        List<DeadLetter> first = letters.subList(0, 1);
+        batch = new DeadLetterBatch(key, topic, first, target, true);
+        unreadable = addCopies(batch, reader, first);
+        built = batch.isEmpty() ? null : batch.build();
+      } finally {
+        largeCopies.release();
+      }
+    }
+    if (built == null) {
+      return new Written(List.of(), unreadable);
+    }
+    int index = key.partition().index() % target.topic().partitions().size();
+    send(target.topic(), index, built.batch());
+    // Letters that did not fit come before the unreadable record, and must not be passed over.
+    return new Written(built.letters(), built.isWhole() ? unreadable : null);
   }
 
   /// Returns what ended the reading early, or null.
@@ -155,27 +176,15 @@ final class DeadLetters {
   }
 
   private void send(TopicRecord target, int index, ByteBuffer batch) {
-    NodeId leader = LeaderCalls.leader(node.log(), new PartitionId(target.id(), index));
+    PartitionId partition = new PartitionId(target.id(), index);
+    NodeId leader = LeaderCalls.leader(node.log(), partition);
     if (leader == null) {
       throw refused(target.name(), "has no leader for partition " + index);
     }
-    UUID id = target.id().value();
-    ByteBuffer request =
-        ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES + batch.remaining())
-            .putLong(id.getMostSignificantBits())
-            .putLong(id.getLeastSignificantBits())
-            .putInt(index)
-            .put(batch)
-            .flip();
     String refusal =
-        node.peers()
-            .call(leader, PeerService.DEAD_LETTERS, request, TIMEOUT)
-            .handle(
-                (response, failure) ->
-                    failure == null
-                        ? StandardCharsets.UTF_8.decode(response).toString()
-                        : Problem.describe(failure))
-            .toCompletableFuture()
+        Peers.inline(node.peers())
+            .call(leader, APPEND, new Append(partition, batch))
+            .exceptionally(DeadLetters::reason)
             .join();
     if (!refusal.isEmpty()) {
       throw refused(target.name(), "did not confirm the append: " + refusal);
@@ -186,27 +195,25 @@ final class DeadLetters {
     return new IllegalStateException("the dead-letter topic " + topic + " " + reason);
   }
 
-  /// Handles the request of a share partition's leader.
-  void onRequest(ByteBuffer request, PeerRpc.Reply reply) {
-    ByteBuffer copy = ByteBuffer.allocate(request.remaining()).put(request).flip();
-    var _ =
-        CompletableFuture.completedFuture(copy)
-            .thenComposeAsync(this::append, readers)
-            .exceptionally(Problem::describe)
-            .thenAccept(reason -> reply.send(StandardCharsets.UTF_8.encode(reason)));
+  /// Never empty, because that would confirm the append.
+  private static String reason(Throwable failure) {
+    String reason = Problem.describe(failure);
+    return reason.isEmpty() ? Problem.cause(failure).toString() : reason;
   }
 
-  /// Completes with the response's text.
-  private CompletableFuture<String> append(ByteBuffer request) {
-    TopicId topicId = new TopicId(new UUID(request.getLong(), request.getLong()));
-    PartitionLog log =
-        node.log().partition(Caller.NODE, new PartitionId(topicId, request.getInt()));
-    TopicRecord topic = node.log().metadata().topic(topicId);
+  /// Takes dead letters from now on. The readers bound how many batches are decompressed at a time.
+  void serve() {
+    new Peers(node.peers(), readers).serve(APPEND.asyncHandler((_, request) -> append(request)));
+  }
+
+  private CompletableFuture<String> append(Append request) {
+    PartitionLog log = node.log().partition(Caller.NODE, request.partition());
+    TopicRecord topic = node.log().metadata().topic(request.partition().topic());
     if (log == null || topic == null) {
       return CompletableFuture.completedFuture("its leader has changed");
     }
     CompletableFuture<String> response = new CompletableFuture<>();
-    switch (admission.check(DeadLetterTarget.withoutSizeLimits(topic), request.slice())) {
+    switch (admission.check(DeadLetterTarget.withoutSizeLimits(topic), request.batch())) {
       case Admission.Refused refused -> response.complete("refused: " + refused.message());
       case Admission.Admitted admitted ->
           admitted.appendTo(log, result -> response.complete(describe(result)));

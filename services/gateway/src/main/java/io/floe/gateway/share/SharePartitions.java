@@ -6,7 +6,6 @@ import io.floe.api.group.ShareGroups;
 import io.floe.api.limits.Limit;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
-import io.floe.api.peer.PeerService;
 import io.floe.api.share.QueueStatus;
 import io.floe.api.share.ShareError;
 import io.floe.api.share.ShareException;
@@ -80,9 +79,7 @@ public final class SharePartitions implements AutoCloseable {
     DeadLetters deadLetters = new DeadLetters(node, settings, readers);
     runtime = new ShareRuntime(log::metadata, store, deadLetters, configs, readers, timer);
     monitor = new ShareMonitor(partitions.values(), sessions::get);
-    node.peers()
-        .serve(
-            PeerService.DEAD_LETTERS, (_, request, reply) -> deadLetters.onRequest(request, reply));
+    deadLetters.serve();
     node.metrics().register(monitor);
     node.findings().register(monitor);
     log.onMetadataChange(this::maintainSoon);

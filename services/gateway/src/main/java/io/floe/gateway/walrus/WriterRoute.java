@@ -8,6 +8,7 @@ import io.floe.api.peer.LeaderRetry;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
+import io.floe.model.Backoff;
 import io.floe.model.NodeId;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.TopicRecord;
@@ -27,10 +28,9 @@ final class WriterRoute implements LeaderRequest.Blocking<Supplier<WriterRequest
   /// After so long a node that does not answer is asked again, or its successor.
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(11);
 
-  private static final Duration PAUSE_MIN = Duration.ofMillis(5);
-  private static final Duration PAUSE_MAX = Duration.ofMillis(200);
-  private static final LeaderRetry REPEATABLE = new LeaderRetry(PAUSE_MIN, PAUSE_MAX, true);
-  private static final LeaderRetry AT_MOST_ONCE = new LeaderRetry(PAUSE_MIN, PAUSE_MAX, false);
+  private static final Backoff PAUSES = new Backoff(Duration.ofMillis(5), Duration.ofMillis(200));
+  private static final LeaderRetry REPEATABLE = new LeaderRetry(PAUSES, true);
+  private static final LeaderRetry AT_MOST_ONCE = new LeaderRetry(PAUSES, false);
 
   private final MetadataView log;
   private final PeerRpc peers;

@@ -9,6 +9,7 @@ import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.AdminResult.Reason;
 import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.admin.TopicChange;
+import io.floe.model.bytes.MessageFormats.Empty;
 import io.floe.model.metadata.FeatureLevel;
 import java.util.HexFormat;
 import java.util.List;
@@ -99,8 +100,8 @@ final class QueueDurabilityTest {
     Map<Integer, Set<String>> topics = Map.of(1, Set.of("a", "b"), 2, Set.of());
     byte[] bytes = HexFormat.of().parseHex("0000000100000002000161000162" + "0000000200000000");
 
-    assertThat(QueueTopicSurvey.FORMAT).isEqualTo((byte) 2);
-    assertThat(QueueTopicSurvey.encode(topics)).isEqualTo(bytes);
-    assertThat(QueueTopicSurvey.decode(bytes)).isEqualTo(topics);
+    assertThat(QueueTopicSurvey.TOPICS.request().encode(new Empty())).containsExactly(2);
+    assertThat(QueueTopicSurvey.TOPICS.response().encode(topics)).isEqualTo(bytes);
+    assertThat(QueueTopicSurvey.TOPICS.response().decode(bytes)).isEqualTo(topics);
   }
 }

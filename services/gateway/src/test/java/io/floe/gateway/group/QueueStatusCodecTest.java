@@ -1,10 +1,12 @@
 package io.floe.gateway.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.api.share.QueueStatus;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.bytes.Format;
 import io.floe.model.share.RecordState;
 import io.floe.model.share.ShareStatus;
 import io.floe.model.share.ShareStatus.Blocker;
@@ -30,9 +32,11 @@ class QueueStatusCodecTest {
     var request = new QueueStatusCodec.Request("g", List.of(PARTITION));
     byte[] bytes = hex("01 000167 " + PARTITION_HEX);
 
-    assertThat(QueueStatusCodec.encode(request)).isEqualTo(bytes);
-    assertThat(QueueStatusCodec.decodeRequest(bytes)).isEqualTo(request);
-    assertThat(QueueStatusCodec.decodeRequest(hex("02 ff")).partitions()).isEmpty();
+    assertThat(QueueStatuses.STATUS.request().encode(request)).isEqualTo(bytes);
+    assertThat(QueueStatuses.STATUS.request().decode(bytes)).isEqualTo(request);
+    assertThatThrownBy(() -> QueueStatuses.STATUS.request().decode(hex("03 ff")))
+        .hasMessageContaining("unknown kind 3");
+    assertThat(QueueStatuses.STATUS.failure().apply(new IllegalStateException("any"))).isEmpty();
   }
 
   @Test
@@ -48,12 +52,13 @@ class QueueStatusCodecTest {
                 + "0000000000000009 00084143515549524544 00000002 01 00016d 0000000000000007"
                 + "00000004 01 00000001ff");
 
-    assertThat(QueueStatusCodec.encode(Map.of(PARTITION, Optional.of(status)))).isEqualTo(bytes);
-    assertThat(QueueStatusCodec.decodeResponse(bytes).get(PARTITION))
+    assertThat(QueueStatusCodec.RESPONSE.encode(Map.of(PARTITION, Optional.of(status))))
+        .isEqualTo(bytes);
+    assertThat(QueueStatusCodec.RESPONSE.decode(bytes).get(PARTITION))
         .get()
         .usingRecursiveComparison()
         .isEqualTo(status);
-    assertThat(QueueStatusCodec.decodeResponse(hex(PARTITION_HEX + "00")))
+    assertThat(QueueStatusCodec.RESPONSE.decode(hex(PARTITION_HEX + "00")))
         .isEqualTo(Map.of(PARTITION, Optional.empty()));
   }
 
@@ -69,7 +74,37 @@ class QueueStatusCodecTest {
     QueueStatus status =
         new QueueStatus(new ShareStatus(0, 0, 0, 0, 10, 10, false, blockers), keys, text);
 
-    assertThat(QueueStatusCodec.encode(Map.of(PARTITION, Optional.of(status))))
+    assertThat(QueueStatusCodec.RESPONSE.encode(Map.of(PARTITION, Optional.of(status))))
         .hasSizeLessThan(11_000);
+  }
+
+  @Test
+  void keepsThePlaceOfEveryFieldAndOmitsWhatIsMissing() {
+    assertBytes(
+        QueueStatusCodec.RESPONSE,
+        Map.of(
+            PARTITION,
+            Optional.of(
+                new QueueStatus(
+                    new ShareStatus(
+                        4,
+                        5,
+                        6,
+                        7,
+                        8,
+                        9,
+                        false,
+                        List.of(new Blocker(10, RecordState.DELAYED, 11, null, 12, 13))),
+                    Map.of(),
+                    null))),
+        "0000000000000001 0000000000000002 00000003 01 0000000000000004 00000005"
+            + " 00000006 00000007 00000008 00000009 00 00 01 000000000000000a 0007"
+            + " 44454c41594544 0000000b 00 000000000000000c 0000000d 00");
+  }
+
+  private static <T> void assertBytes(Format<T> format, T value, String hex) {
+    byte[] bytes = HexFormat.of().parseHex(hex.replace(" ", ""));
+    assertThat(format.encode(value)).isEqualTo(bytes);
+    assertThat(format.decode(bytes)).isEqualTo(value);
   }
 }

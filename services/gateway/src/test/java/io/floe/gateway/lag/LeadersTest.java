@@ -32,8 +32,8 @@ class LeadersTest {
 
   private final GatewayLog log = new GatewayLog();
   private final PeerRpc peers = log.peers();
-  private final LogRangeServer server = LogRangeServer.start(log, peers);
-  private final Leaders leaders = new Leaders(log, peers);
+  private final LogRangeServer server = LogRangeServer.start(log);
+  private final Leaders leaders = new Leaders(log);
   private MemoryPartition partition;
 
   @BeforeEach
@@ -147,6 +147,13 @@ class LeadersTest {
     assertThat(ask(Lookup.TIMESTAMP_AT_OFFSET, Duration.ofMillis(20), 1L))
         .isEqualTo(new LogRange(0, 5, Map.of()));
     peer.complete(true);
+  }
+
+  @Test
+  void aClosedServerReadsNothingMore() {
+    server.close();
+
+    assertThat(ask(Lookup.TIMESTAMP_AT_OFFSET, AMPLE, 1L)).isEqualTo(new LogRange(0, 5, Map.of()));
   }
 
   @Test

@@ -3,12 +3,14 @@ package io.floe.http.rest;
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.limits.LimitRefusals;
+import io.floe.api.peer.PeerCall;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
+import io.floe.api.peer.Peers;
 import io.floe.api.security.AccessDeniedException;
 import io.floe.api.security.Security;
 import io.floe.model.NodeId;
-import java.nio.ByteBuffer;
+import io.floe.model.bytes.MalformedBytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +33,11 @@ public final class Api {
 
   /// Below the transport's limit of 17 MiB, above which a response would be dropped in silence.
   private static final int FORWARDED_BODY_BYTES_MAX = 16 << 20;
+
+  /// Each caller sets its own timeout.
+  private static final PeerCall<ApiRequest, ApiResponse> FORWARD =
+      PeerCall.of(
+          PeerService.HTTP, ForwardingCodec.REQUEST, ForwardingCodec.RESPONSE, Await.TIMEOUT);
 
   /// How a request has arrived.
   private enum Origin {
@@ -57,13 +65,16 @@ public final class Api {
   /// Creates the API, which answers other nodes from now on.
   public static Api serve(LogService node, List<Route> routes) {
     Api api = new Api(() -> node, node::security, node.log().refusals(), routes);
-    node.peers()
+    peers(node)
         .serve(
-            PeerService.HTTP,
-            (_, request, reply) ->
-                Thread.startVirtualThread(
-                    () -> reply.send(ForwardingCodec.encode(api.handleForwarded(request)))));
+            FORWARD
+                .onFailure(cause -> ForwardingCodec.RESPONSE.encode(api.failed(cause).response()))
+                .handler(api::handleForwarded));
     return api;
+  }
+
+  private static Peers peers(LogService node) {
+    return new Peers(node.peers(), node.jobs().run("http-call"));
   }
 
   /// The API of a process that has no node at the moment. A request that needs one gets status 503.
@@ -117,13 +128,23 @@ public final class Api {
         .orElse(null);
   }
 
-  private ApiResponse handleForwarded(ByteBuffer bytes) {
-    try {
-      ApiResponse response = handle(ForwardingCodec.decodeRequest(bytes), Origin.PEER);
-      return response.body().length <= FORWARDED_BODY_BYTES_MAX ? response : tooLarge(response);
-    } catch (RuntimeException e) {
-      return Problem.unavailable("cannot read a forwarded request: " + e).response();
-    }
+  private ApiResponse handleForwarded(ApiRequest request) {
+    ApiResponse response = handle(request, Origin.PEER);
+    return response.body().length <= FORWARDED_BODY_BYTES_MAX ? response : tooLarge(response);
+  }
+
+  /// Status 503 promises that nothing was changed, so only a request that did not start gets it.
+  private Problem failed(Throwable cause) {
+    return switch (cause) {
+      case MalformedBytes _ -> Problem.unavailable("cannot read a forwarded request: " + cause);
+      case RejectedExecutionException _ -> Problem.unavailable(name() + " is stopping");
+      default -> internalError();
+    };
+  }
+
+  private Problem internalError() {
+    return new Problem(500, "internal-error", "the request failed; see the log of " + name())
+        .with("outcome", "unknown");
   }
 
   private ApiResponse tooLarge(ApiResponse response) {
@@ -149,9 +170,7 @@ public final class Api {
           // The query can hold a record's key, or text to search for.
           .addKeyValue("path", request.target().split("\\?", 2)[0])
           .log("An API request failed");
-      return new Problem(500, "internal-error", "the request failed; see the log of " + name())
-          .with("outcome", "unknown")
-          .response();
+      return internalError().response();
     }
   }
 
@@ -229,12 +248,9 @@ public final class Api {
   }
 
   CompletableFuture<ApiResponse> send(NodeId to, ApiRequest request, Duration timeout) {
-    return node()
-        .peers()
-        .call(to, PeerService.HTTP, ForwardingCodec.encode(request), timeout)
-        .thenApply(ForwardingCodec::decodeResponse)
-        .exceptionally(failure -> unanswered(to, request, failure).response())
-        .toCompletableFuture();
+    return peers(node())
+        .call(to, FORWARD.withTimeout(timeout), request)
+        .exceptionally(failure -> unanswered(to, request, failure).response());
   }
 
   private static Problem unanswered(NodeId to, ApiRequest request, Throwable failure) {

@@ -1,98 +1,59 @@
 package io.floe.http.rest;
 
+import static io.floe.model.bytes.Formats.BYTES;
+import static io.floe.model.bytes.Formats.U16;
+import static io.floe.model.bytes.Formats.U8;
+import static io.floe.model.bytes.Formats.list;
+import static io.floe.model.bytes.Formats.record;
+import static io.floe.model.bytes.MessageFormats.REST;
+import static io.floe.model.bytes.MessageFormats.entry;
+import static io.floe.model.bytes.MessageFormats.map;
+import static io.floe.model.bytes.MessageFormats.versioned;
+
 import io.floe.api.Caller;
-import java.nio.ByteBuffer;
+import io.floe.model.bytes.Format;
+import io.floe.model.bytes.FormatVersion;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /// Requests and responses of the admin API between two nodes.
-///
-/// ```
-///   request:   version 1 | caller | method | target | media type | body…
-///   caller:    principal | host | listener | client id
-///   response:  version 1 | status 2 | header count 1 | (name | value)… | body…
-/// ```
-///
-/// Big-endian. A string is its length in 4 bytes, and then UTF-8.
 final class ForwardingCodec {
-  private static final byte VERSION = 2;
+  private static final FormatVersion VERSION = new FormatVersion("forwarded message", 2);
+
+  /// The parts of an [ApiRequest] that another node gets.
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  private record Forwarded(
+      Caller caller, String method, String target, String mediaType, byte[] body) {
+
+    static Forwarded of(ApiRequest request) {
+      return new Forwarded(
+          request.caller(),
+          request.method(),
+          request.target(),
+          request.mediaType(),
+          request.body());
+    }
+
+    ApiRequest request() {
+      return new ApiRequest(caller, method, target, mediaType, body);
+    }
+  }
+
+  private static final Format<String> STRING =
+      BYTES.as(
+          String.class,
+          bytes -> new String(bytes, StandardCharsets.UTF_8),
+          string -> string.getBytes(StandardCharsets.UTF_8));
+  private static final Format<Caller> CALLER = record(Caller.class, STRING, STRING, STRING, STRING);
+  private static final Format<Map<String, String>> SORTED_HEADERS =
+      map(list(U8, entry(STRING, STRING))).as(Map.class, headers -> headers, TreeMap::new);
+
+  static final Format<ApiRequest> REQUEST =
+      versioned(VERSION, record(Forwarded.class, CALLER, STRING, STRING, STRING, REST))
+          .as(ApiRequest.class, Forwarded::request, Forwarded::of);
+  static final Format<ApiResponse> RESPONSE =
+      versioned(VERSION, record(ApiResponse.class, U16, SORTED_HEADERS, REST));
 
   private ForwardingCodec() {}
-
-  static ByteBuffer encode(ApiRequest request) {
-    Caller caller = request.caller();
-    List<String> strings =
-        List.of(
-            caller.principal(),
-            caller.host(),
-            caller.listener(),
-            caller.clientId(),
-            request.method(),
-            request.target(),
-            request.mediaType());
-    return put(allocate(strings, request.body()), strings, request.body());
-  }
-
-  static ByteBuffer encode(ApiResponse response) {
-    List<String> strings =
-        new TreeMap<>(response.headers())
-            .entrySet().stream()
-                .flatMap(header -> Stream.of(header.getKey(), header.getValue()))
-                .toList();
-    ByteBuffer out = allocate(strings, response.body());
-    out.putShort((short) response.status()).put((byte) response.headers().size());
-    return put(out, strings, response.body());
-  }
-
-  static ApiRequest decodeRequest(ByteBuffer in) {
-    requireVersion(in);
-    Caller caller = new Caller(string(in), string(in), string(in), string(in));
-    return new ApiRequest(caller, string(in), string(in), string(in), bytes(in, in.remaining()));
-  }
-
-  static ApiResponse decodeResponse(ByteBuffer in) {
-    requireVersion(in);
-    int status = in.getShort();
-    Map<String, String> headers = new HashMap<>();
-    for (int count = in.get(); count > 0; count--) {
-      headers.put(string(in), string(in));
-    }
-    return new ApiResponse(status, headers, bytes(in, in.remaining()));
-  }
-
-  private static ByteBuffer allocate(List<String> strings, byte[] body) {
-    // A char takes at most three bytes.
-    int stringBytesMax = strings.stream().mapToInt(each -> 4 + 3 * each.length()).sum();
-    return ByteBuffer.allocate(4 + stringBytesMax + body.length).put(VERSION);
-  }
-
-  private static ByteBuffer put(ByteBuffer out, List<String> strings, byte[] body) {
-    for (String string : strings) {
-      byte[] bytes = string.getBytes(StandardCharsets.UTF_8);
-      out.putInt(bytes.length).put(bytes);
-    }
-    return out.put(body).flip();
-  }
-
-  private static void requireVersion(ByteBuffer in) {
-    byte version = in.get();
-    if (version != VERSION) {
-      throw new IllegalArgumentException("unknown version " + version + " of a forwarded message");
-    }
-  }
-
-  private static String string(ByteBuffer in) {
-    return new String(bytes(in, in.getInt()), StandardCharsets.UTF_8);
-  }
-
-  private static byte[] bytes(ByteBuffer in, int length) {
-    byte[] bytes = new byte[Objects.checkIndex(length, in.remaining() + 1)];
-    in.get(bytes);
-    return bytes;
-  }
 }

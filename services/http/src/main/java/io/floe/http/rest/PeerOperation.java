@@ -30,14 +30,12 @@ public record PeerOperation<Q, R>(
         new ApiRequest(
             call.caller(), "POST", Route.PEER_PREFIX + name, Json.MEDIA_TYPE, Json.write(request));
     return call.send(node, message, timeout)
-        .thenApplyAsync(
+        .thenApply(
             response -> {
               if (!response.isSuccess()) {
                 throw Problem.of(response);
               }
               return Json.read(response.body(), responseType);
-            },
-            // The response arrives on a thread of the data plane.
-            Thread::startVirtualThread);
+            });
   }
 }

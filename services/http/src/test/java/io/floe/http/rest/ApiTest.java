@@ -7,9 +7,13 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.peer.PeerRpcException;
+import io.floe.api.peer.PeerService;
 import io.floe.http.testing.FakeNode;
 import io.floe.model.NodeId;
+import io.floe.model.bytes.MessageFormats;
 import io.floe.model.metadata.MetadataState;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -58,6 +62,7 @@ class ApiTest {
                       new NodeId(2), _ -> ApiResponse.of(200, "a/b", new byte[(16 << 20) + 1]))),
           Route.of(
               "PUT", "/v1/bug", Rule.ANY_CALLER, _ -> ApiResponse.ok(List.of("secret").get(1))),
+          Route.of("PUT", "/v1/error", Rule.ANY_CALLER, call -> call.on(new NodeId(2), this::fail)),
           Route.of("POST", Route.PEER_PREFIX + "change", Rule.BETWEEN_NODES, this::change));
   private final FakeNode first = new FakeNode(1, nodes, MetadataState.EMPTY, null, routes);
   private final FakeNode second = new FakeNode(2, nodes, MetadataState.EMPTY, null, routes);
@@ -70,6 +75,39 @@ class ApiTest {
     changes.add(
         call.caller().principal() + " at " + call.self() + (call.isDryRun() ? ", dry" : ""));
     return ApiResponse.json(201, Map.of()).withHeader("Location", "/there");
+  }
+
+  private ApiResponse fail(Call call) {
+    change(call);
+    throw new StackOverflowError("planted");
+  }
+
+  @Test
+  void aForwardedChangeThatEndsInAnErrorHasAnUnknownOutcome() {
+    assertThat(first.json(500, "PUT", "/v1/error").get("outcome").asText()).isEqualTo("unknown");
+    assertThat(changes).containsExactly("alice at 2");
+  }
+
+  @Test
+  void aStoppingNodeRefusesAForwardedChange() {
+    assertThat(second.jobs.close(Duration.ofMinutes(1))).isEmpty();
+
+    assertThat(first.json(503, "DELETE", "/v1/at/2").get("detail").asText())
+        .isEqualTo("node 2 is stopping");
+    assertThat(changes).isEmpty();
+  }
+
+  @Test
+  void refusesAForwardedRequestOfAnotherVersion() {
+    ByteBuffer request = ByteBuffer.wrap(new byte[] {1});
+    ByteBuffer response =
+        first
+            .call(new NodeId(2), PeerService.HTTP, request, Duration.ofMinutes(1))
+            .toCompletableFuture()
+            .join();
+
+    assertThat(ForwardingCodec.RESPONSE.decode(MessageFormats.bytesOf(response)).status())
+        .isEqualTo(503);
   }
 
   @Test

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.api.Caller;
-import java.nio.ByteBuffer;
+import io.floe.model.bytes.MalformedBytes;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +28,8 @@ class ForwardingCodecTest {
   void keepsTheBytesOfARequest() {
     ApiRequest request =
         new ApiRequest(new Caller("é", "h", "l", "c"), "PUT", "/v", "a/b", new byte[] {'{', '}'});
-    assertThat(ForwardingCodec.encode(request)).isEqualTo(bytes(REQUEST));
-    assertThat(ForwardingCodec.decodeRequest(bytes(REQUEST)))
+    assertThat(ForwardingCodec.REQUEST.encode(request)).isEqualTo(bytes(REQUEST));
+    assertThat(ForwardingCodec.REQUEST.decode(bytes(REQUEST)))
         .usingRecursiveComparison()
         .isEqualTo(request);
   }
@@ -37,25 +37,25 @@ class ForwardingCodecTest {
   @Test
   void keepsTheBytesOfAResponse() {
     ApiResponse response = new ApiResponse(504, Map.of("B", "", "A", "1"), new byte[] {-1, 0});
-    assertThat(ForwardingCodec.encode(response)).isEqualTo(bytes(RESPONSE));
-    assertThat(ForwardingCodec.decodeResponse(bytes(RESPONSE)))
+    assertThat(ForwardingCodec.RESPONSE.encode(response)).isEqualTo(bytes(RESPONSE));
+    assertThat(ForwardingCodec.RESPONSE.decode(bytes(RESPONSE)))
         .usingRecursiveComparison()
         .isEqualTo(response);
   }
 
   @Test
   void refusesAnUnknownVersionAndALengthBeyondTheMessage() {
-    assertThatThrownBy(() -> ForwardingCodec.decodeRequest(bytes("03" + REQUEST.substring(2))))
-        .hasMessageContaining("unknown version 3");
-    assertThatThrownBy(() -> ForwardingCodec.decodeResponse(bytes("03" + RESPONSE.substring(2))))
-        .hasMessageContaining("unknown version 3");
+    assertThatThrownBy(() -> ForwardingCodec.REQUEST.decode(bytes("03" + REQUEST.substring(2))))
+        .hasMessageContaining("has format version 3");
+    assertThatThrownBy(() -> ForwardingCodec.RESPONSE.decode(bytes("03" + RESPONSE.substring(2))))
+        .hasMessageContaining("has format version 3");
     for (String length : List.of("7fffffff", "ffffffff")) {
-      assertThatThrownBy(() -> ForwardingCodec.decodeRequest(bytes("02" + length)))
-          .isInstanceOf(IndexOutOfBoundsException.class);
+      assertThatThrownBy(() -> ForwardingCodec.REQUEST.decode(bytes("02" + length)))
+          .isInstanceOf(MalformedBytes.class);
     }
   }
 
-  private static ByteBuffer bytes(String hex) {
-    return ByteBuffer.wrap(HexFormat.of().parseHex(hex));
+  private static byte[] bytes(String hex) {
+    return HexFormat.of().parseHex(hex);
   }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.Log;
 import io.floe.api.peer.PeerRpc;
@@ -38,6 +39,8 @@ public final class FakeNode implements PeerRpc {
 
   /// What every call to this node fails with after it has been handled; null for none.
   public volatile PeerRpcException lostAnswer;
+
+  public final Jobs jobs = new Jobs(Thread.ofVirtual().factory());
 
   public volatile Security security = Security.TRUSTED;
 
@@ -72,6 +75,8 @@ public final class FakeNode implements PeerRpc {
                     _ -> log,
                     "peers",
                     _ -> this,
+                    "jobs",
+                    _ -> jobs,
                     "admin",
                     _ -> admin,
                     "security",

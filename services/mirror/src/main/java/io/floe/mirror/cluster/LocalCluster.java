@@ -1,7 +1,5 @@
 package io.floe.mirror.cluster;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
@@ -11,13 +9,11 @@ import io.floe.api.log.PartitionLog;
 import io.floe.api.mirror.MirrorException;
 import io.floe.api.mirror.MirrorMetadata;
 import io.floe.api.peer.LeaderCalls;
-import io.floe.api.peer.PeerService;
+import io.floe.api.peer.Peers;
 import io.floe.model.LogSlice;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
-import io.floe.model.bytes.ByteReader;
-import io.floe.model.bytes.ByteWriter;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
@@ -26,6 +22,7 @@ import io.floe.model.mirror.Mirror;
 import io.floe.model.mirror.MirrorChange;
 import io.floe.model.security.SecurityRules;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,48 +30,28 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// This cluster, for the parts of a mirror that may block.
 ///
-/// ```
-///   request   u8 1, text mirror                    response  a [NodeReport] as JSON
-///             u8 2, uuid, i32 index, i64 offset              i64 log start, batches; nothing if it
-///                                                            cannot be read here now
-///             u8 3, [ShareStarts] as JSON                    its response as JSON; since level 11
-/// ```
-///
 /// Thread-safety: any thread. Errors: [MirrorException].
 public final class LocalCluster {
-  private static final int REPORT = 1;
-  private static final int READ = 2;
-  private static final int SHARE_STARTS = 3;
   private static final int READ_BYTES = 1 << 20;
-  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(3);
-  private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
-  private static final Logger LOG = LoggerFactory.getLogger(LocalCluster.class);
 
   private final LogService node;
   private final MirrorMetadata changes;
+  private final Peers peers;
 
   /// Held from the check of a mirror's version to the end of the write, so that a copy from before
   /// a promotion's fence cannot follow the promotion's own.
   private final Object shareStartsLock = new Object();
-
-  /// Loaded on first use, since most nodes have no mirror.
-  private static final class Json {
-    static final JsonMapper MAPPER =
-        JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
-  }
 
   /// What a partition's leader has read.
   ///
@@ -84,6 +61,7 @@ public final class LocalCluster {
   public LocalCluster(LogService node) {
     this.node = node;
     changes = Objects.requireNonNull(node.mirrorMetadata());
+    peers = new Peers(node.peers(), node.jobs().run("mirror-call"));
   }
 
   public LogService node() {
@@ -144,17 +122,11 @@ public final class LocalCluster {
   /// A deposed leader's end may be too low, so only the leader that the metadata names counts.
   public MirrorProgress progress(String mirror) {
     MetadataState state = metadata();
-    byte[] request = new ByteWriter().u8(REPORT).text(mirror).toBytes();
-    Map<NodeId, CompletionStage<ByteBuffer>> calls = new TreeMap<>();
+    Map<NodeId, CompletionStage<NodeReport>> calls = new TreeMap<>();
     state.nodes().stream()
         .map(NodeRecord::id)
         .filter(node.log()::isLive)
-        .forEach(
-            id ->
-                calls.put(
-                    id,
-                    node.peers()
-                        .call(id, PeerService.MIRRORS, ByteBuffer.wrap(request), REPORT_TIMEOUT)));
+        .forEach(id -> calls.put(id, peers.call(id, MirrorCalls.REPORT, mirror)));
     Map<PartitionId, PartitionProgress> partitions = new HashMap<>();
     Map<String, List<NodeId>> problems = new TreeMap<>();
     SyncReport sync = null;
@@ -183,10 +155,10 @@ public final class LocalCluster {
     return new MirrorProgress(partitions, texts, sync == null ? SyncReport.UNKNOWN : sync);
   }
 
-  private static NodeReport report(CompletionStage<ByteBuffer> call) {
+  private static NodeReport report(CompletionStage<NodeReport> call) {
     try {
-      return Json.MAPPER.readValue(bytes(await(call)), NodeReport.class);
-    } catch (CompletionException | IOException _) {
+      return await(call);
+    } catch (CompletionException _) {
       return new NodeReport("its mirror service did not answer", List.of(), null);
     }
   }
@@ -197,19 +169,9 @@ public final class LocalCluster {
     if (leader == null) {
       return null;
     }
-    UUID topic = id.topic().value();
-    ByteWriter request = new ByteWriter().u8(READ).i64(topic.getMostSignificantBits());
-    request.i64(topic.getLeastSignificantBits()).i32(id.index()).i64(offset);
     try {
-      ByteBuffer response =
-          await(
-              node.peers()
-                  .call(
-                      leader,
-                      PeerService.MIRRORS,
-                      ByteBuffer.wrap(request.toBytes()),
-                      READ_TIMEOUT));
-      return response.hasRemaining() ? new Read(response.getLong(), response.slice()) : null;
+      return await(peers.call(leader, MirrorCalls.READ, new MirrorCalls.Position(id, offset)))
+          .orElse(null);
     } catch (CompletionException _) {
       return null;
     }
@@ -231,21 +193,10 @@ public final class LocalCluster {
       return ShareStarts.Response.failed("it has no coordinator here now");
     }
     try {
-      CompletionStage<ByteBuffer> call =
-          node.peers().call(coordinator, PeerService.MIRRORS, encode(request), READ_TIMEOUT);
-      return Json.MAPPER.readValue(bytes(await(call)), ShareStarts.Response.class);
-    } catch (CompletionException | IOException _) {
+      return await(peers.call(coordinator, MirrorCalls.SHARE_STARTS, request));
+    } catch (CompletionException _) {
       return ShareStarts.Response.failed("its coordinator here did not answer");
     }
-  }
-
-  static ByteBuffer encode(ShareStarts request) throws IOException {
-    byte[] json = Json.MAPPER.writeValueAsBytes(request);
-    return ByteBuffer.allocate(1 + json.length).put((byte) SHARE_STARTS).put(json).flip();
-  }
-
-  static ByteBuffer encode(ShareStarts.Response response) throws IOException {
-    return ByteBuffer.wrap(Json.MAPPER.writeValueAsBytes(response));
   }
 
   private ShareStarts.Response applyHere(ShareStarts request) {
@@ -256,58 +207,29 @@ public final class LocalCluster {
 
   /// Answers the other nodes from now on.
   public void serve(Function<String, NodeReport> reports) {
-    node.peers()
-        .serve(
-            PeerService.MIRRORS,
-            (_, request, reply) -> {
-              byte[] own = bytes(request);
-              Thread.startVirtualThread(() -> reply.send(answer(own, reports)));
-            });
+    peers.serve(
+        MirrorCalls.REPORT.handler(reports),
+        MirrorCalls.READ.handler(this::readHere),
+        MirrorCalls.SHARE_STARTS.handler(this::applyHere));
   }
 
-  private ByteBuffer answer(byte[] request, Function<String, NodeReport> reports) {
-    ByteReader in = new ByteReader(request);
-    try {
-      return switch (in.u8()) {
-        case REPORT -> ByteBuffer.wrap(Json.MAPPER.writeValueAsBytes(reports.apply(in.text())));
-        case READ ->
-            readHere(
-                new PartitionId(new TopicId(new UUID(in.i64(), in.i64())), in.i32()), in.i64());
-        case SHARE_STARTS ->
-            encode(
-                applyHere(
-                    Json.MAPPER.readValue(request, 1, request.length - 1, ShareStarts.class)));
-        default -> ByteBuffer.allocate(0);
-      };
-    } catch (IOException | RuntimeException e) {
-      LOG.atWarn().setCause(e).log("a request about a mirror failed");
-      return ByteBuffer.allocate(0);
-    }
-  }
-
-  private ByteBuffer readHere(PartitionId id, long offset) throws IOException {
-    PartitionLog log = node.log().partition(Caller.NODE, id);
+  private Optional<Read> readHere(MirrorCalls.Position position) {
+    PartitionLog log = node.log().partition(Caller.NODE, position.partition());
     if (log == null) {
-      return ByteBuffer.allocate(0);
+      return Optional.empty();
     }
-    return switch (log.read(offset, READ_BYTES).join()) {
+    return switch (log.read(position.offset(), READ_BYTES).join()) {
       case LogRead.Batches batches -> {
         try (LogSlice slice = batches.slice()) {
-          yield ByteBuffer.allocate(Long.BYTES + slice.sizeBytes())
-              .putLong(log.logStartOffset())
-              .put(slice.asBuffer())
-              .flip();
+          ByteBuffer copy = ByteBuffer.allocate(slice.sizeBytes()).put(slice.asBuffer()).flip();
+          yield Optional.of(new Read(log.logStartOffset(), copy));
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
         }
       }
       case LogRead.AtEnd _, LogRead.OutOfRange _ ->
-          ByteBuffer.allocate(Long.BYTES).putLong(0, log.logStartOffset());
-      case LogRead.Damaged _, LogRead.Failed _ -> ByteBuffer.allocate(0);
+          Optional.of(new Read(log.logStartOffset(), ByteBuffer.allocate(0)));
+      case LogRead.Damaged _, LogRead.Failed _ -> Optional.empty();
     };
-  }
-
-  private static byte[] bytes(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.get(bytes);
-    return bytes;
   }
 }

@@ -86,8 +86,7 @@ final class LeaderAppend {
   static CompletableFuture<List<Result>> send(
       Call call, NodeId leader, TopicId topic, Map<Integer, ByteBuffer> batches) {
     return call.send(leader, request(call.caller(), topic, batches), TIMEOUT)
-        .thenApplyAsync(
-            response -> results(response, batches.keySet()), Thread::startVirtualThread);
+        .thenApply(response -> results(response, batches.keySet()));
   }
 
   static List<Result> results(ApiResponse response, Collection<Integer> partitions) {

@@ -366,6 +366,8 @@ final class AuthenticationTest {
                 _ -> null,
                 "peers",
                 _ -> peers,
+                "jobs",
+                _ -> node.jobs(),
                 "metrics",
                 _ -> metrics)),
         () -> true);
