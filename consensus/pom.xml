@@ -17,6 +17,5 @@
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-model</artifactId></dependency>
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
-    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

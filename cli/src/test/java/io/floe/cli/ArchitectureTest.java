@@ -7,16 +7,21 @@ import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.floe.actors.node.FloeNode;
 import io.floe.actors.node.NodeSettings;
+import io.floe.api.jobs.Jobs;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -62,6 +67,47 @@ final class ArchitectureTest {
                   "http",
                   "schemas",
                   "storage")));
+
+  /// The modules that only clients run, and those with the threads of the disks and the network.
+  private static final DescribedPredicate<JavaClass> MODULES_WITH_THREADS =
+      areIn(
+          "cli",
+          "client",
+          "streams",
+          "admin-client",
+          "embedded",
+          "storage",
+          "storage-io",
+          "transport");
+
+  /// The other classes that may create threads, and why their work is not among the node's [Jobs].
+  /// Kafka's coordinators and clients create theirs in Kafka's code, which is not checked.
+  private static final Map<String, String> THREAD_OWNERS =
+      Map.ofEntries(
+          entry("io.floe.api.jobs.Jobs", "runs the jobs"),
+          entry("io.floe.actors.node.NodeStart", "creates the node's Jobs"),
+          entry("io.floe.actors.node.NodeStop", "closes the listeners, which may outlast the jobs"),
+          entry("io.floe.actors.node.ClusterTls", "also runs in applications that have no node"),
+          entry("io.floe.security.tls.ReloadingTls", "the HTTP listener outlives a node"),
+          entry("io.floe.journal.FloeSnapshotStore", "a Pekko plugin, also used without a node"),
+          entry("io.floe.gateway.network.Acceptor", "socket server"),
+          entry("io.floe.gateway.network.NetworkThread", "socket server"),
+          entry("io.floe.gateway.walrus.WalrusGateway", "socket server"),
+          entry("io.floe.server.listener.NativeServer", "socket server"),
+          entry("io.floe.server.listener.ServerConnection", "socket server"),
+          entry("io.floe.http.HttpServer", "socket server, which outlives a node"),
+          entry("io.floe.http.listener.Dispatcher", "socket server, which outlives a node"),
+          entry("io.floe.gateway.kafka.KafkaRequests", "a job would cost each fetch a thread"),
+          entry("io.floe.s3.WatchedHttpClient", "commands also use S3 without a node"));
+
+  private static final List<String> THREAD_SOURCES =
+      List.of(
+          "java.lang.Thread.(<init>|ofPlatform|ofVirtual|startVirtualThread)",
+          "java.util.Timer.<init>",
+          "java.util.concurrent.Executors..*",
+          "java.util.concurrent.(.*Executor|ForkJoinPool).(<init>|commonPool)",
+          "java.util.concurrent.CompletableFuture.delayedExecutor",
+          Jobs.class.getName() + ".<init>");
 
   private static final Pattern LOCATION =
       Pattern.compile(".*/([a-z0-9-]+)/target/(classes/|floe-).*");
@@ -177,6 +223,38 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat(areIn("actors").and(resideOutsideOfPackage("io.floe.actors.node")))
         .check(FLOE);
+  }
+
+  /// Work that blocks is a job, so that closing a node ends it and waits for it (ADR 64).
+  @Test
+  void onlyTheirOwnersCreateThreads() {
+    Map<String, String> creators = new TreeMap<>();
+    for (JavaClass type :
+        FLOE.that(
+            DescribedPredicate.not(
+                areIn("test-support", "test-cluster").or(MODULES_WITH_THREADS)))) {
+      for (JavaCodeUnitAccess<?> access : type.getCodeUnitAccessesFromSelf()) {
+        if (createsThreads(access.getTarget())) {
+          creators.put(type.getName().replaceFirst("\\$.*", ""), access.getDescription());
+        }
+      }
+    }
+
+    assertThat(creators.keySet())
+        .as("owners that still create threads")
+        .containsAll(THREAD_OWNERS.keySet());
+    creators.keySet().removeAll(THREAD_OWNERS.keySet());
+    assertThat(creators.values()).as("work that should use the node's Jobs").isEmpty();
+  }
+
+  /// By name, because the JDK's classes are not resolved.
+  private static boolean createsThreads(CodeUnitAccessTarget target) {
+    String member = target.getOwner().getName() + "." + target.getName();
+    boolean hasExecutor =
+        target.getRawParameterTypes().stream()
+            .anyMatch(type -> type.isEquivalentTo(Executor.class));
+    return THREAD_SOURCES.stream().anyMatch(member::matches)
+        || (member.matches("java.util.concurrent.Complet.*Async") && !hasExecutor);
   }
 
   /// A message says what happened. One that only carries code hides the actor's protocol.

@@ -1,7 +1,6 @@
 package io.floe.actors.admin;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
-import static java.util.concurrent.CompletableFuture.supplyAsync;
 
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.api.Caller;
@@ -28,6 +27,7 @@ import io.floe.api.admin.UpgradeStatus;
 import io.floe.api.admin.VerificationReport;
 import io.floe.api.group.Groups;
 import io.floe.api.health.Findings;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.mirror.MirrorMetadata;
@@ -60,9 +60,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The implementation of [Admin]. It passes each operation to the part of the node that owns it.
 public final class NodeAdmin implements Admin {
-  /// For reports, which visit every segment or wait for the disk. Callers are network threads.
-  private static final Executor BACKGROUND =
-      task -> Thread.ofVirtual().name("floe-admin").start(task);
+  private static final String JOB = "admin";
+  private static final int STORE_READS_MAX = 4;
+  private static final int STORE_READS_WAITING_MAX = 1024;
+
+  /// For reports that visit every segment. Callers are network threads.
+  private final Jobs jobs;
+
+  /// For reports that wait for the disk.
+  private final Executor storeReads;
 
   private final NodeView node;
   private final MetadataQuorum quorum;
@@ -78,17 +84,21 @@ public final class NodeAdmin implements Admin {
   private final TieringAdmin tiering;
 
   /// For a node without peers to ask.
-  public NodeAdmin(NodeView node, MetadataQuorum quorum, ReplicationOperations replication) {
-    this(node, quorum, replication, null, LimitRefusals.LOG_ONLY, TieringAdmin.NONE);
+  public NodeAdmin(
+      NodeView node, MetadataQuorum quorum, ReplicationOperations replication, Jobs jobs) {
+    this(node, quorum, replication, jobs, null, LimitRefusals.LOG_ONLY, TieringAdmin.NONE);
   }
 
   private NodeAdmin(
       NodeView node,
       MetadataQuorum quorum,
       ReplicationOperations replication,
+      Jobs jobs,
       @Nullable PeerRpc peers,
       LimitRefusals refusals,
       TieringAdmin tiering) {
+    this.jobs = jobs;
+    storeReads = jobs.pool("admin-store", STORE_READS_MAX, STORE_READS_WAITING_MAX);
     this.tiering = tiering;
     this.peers = peers;
     limits = new MetadataRefusals(refusals);
@@ -113,6 +123,7 @@ public final class NodeAdmin implements Admin {
       Supplier<@Nullable LivenessView> placement,
       Supplier<ClusterStatus> status,
       ReplicationOperations replication,
+      Jobs jobs,
       PeerRpc peers,
       Findings findings,
       LimitRefusals refusals,
@@ -128,6 +139,7 @@ public final class NodeAdmin implements Admin {
             new StoreReports(store)::replica),
         new ActorQuorum(metadataLog, scheduler),
         replication,
+        jobs,
         peers,
         refusals,
         tiering);
@@ -241,7 +253,7 @@ public final class NodeAdmin implements Admin {
     return quorum
         .describe()
         .handleAsync(
-            (view, _) -> Reports.health(node.liveness(), view, node.status().get()), BACKGROUND)
+            (view, _) -> Reports.health(node.liveness(), view, node.status().get()), jobs.run(JOB))
         .thenCompose(upgrades::withNote)
         .thenCombine(ofNodes, NodeFindings::addTo);
   }
@@ -259,7 +271,7 @@ public final class NodeAdmin implements Admin {
 
   @Override
   public CompletionStage<Optional<MetadataBackup>> backupMetadata(Caller caller) {
-    return quorum.read().thenApplyAsync(read -> read.map(NodeAdmin::backup), BACKGROUND);
+    return quorum.read().thenApplyAsync(read -> read.map(NodeAdmin::backup), jobs.run(JOB));
   }
 
   private static MetadataBackup backup(MetadataCopy copy) {
@@ -277,18 +289,23 @@ public final class NodeAdmin implements Admin {
 
   @Override
   public CompletionStage<List<StoreUsage>> storeUsage(Caller caller) {
-    return supplyAsync(node.storeUsage(), BACKGROUND);
+    return readStore(node.storeUsage());
   }
 
   @Override
   public CompletionStage<Optional<TopicSegments>> segments(Caller caller, String topic) {
-    return supplyAsync(() -> Reports.segments(node.liveness(), topic), BACKGROUND);
+    return jobs.run(JOB, () -> Reports.segments(node.liveness(), topic));
   }
 
   @Override
   public CompletionStage<List<StoredReplica>> replicas(Caller caller, List<SegmentId> segments) {
-    return supplyAsync(
-        () -> segments.stream().map(node.replicas()).filter(Objects::nonNull).toList(), BACKGROUND);
+    return readStore(
+        () -> segments.stream().map(node.replicas()).filter(Objects::nonNull).toList());
+  }
+
+  /// Unlike `supplyAsync`, this fails the stage if too many reports are waiting.
+  private <T> CompletionStage<T> readStore(Supplier<T> report) {
+    return completedStage(report).thenApplyAsync(Supplier::get, storeReads);
   }
 
   @Override
@@ -320,12 +337,12 @@ public final class NodeAdmin implements Admin {
 
   @Override
   public CompletionStage<List<Reassignment>> reassignments(Caller caller) {
-    return supplyAsync(() -> Reports.reassignments(node.liveness()), BACKGROUND);
+    return jobs.run(JOB, () -> Reports.reassignments(node.liveness()));
   }
 
   @Override
   public CompletionStage<List<PlannedMove>> planRebalance(Caller caller) {
-    return supplyAsync(() -> Reports.rebalance(node.liveness()), BACKGROUND);
+    return jobs.run(JOB, () -> Reports.rebalance(node.liveness()));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.floe.actors.compaction;
 import io.floe.actors.compaction.message.CompactionMessage;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.api.admin.PartitionCompaction;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.log.PartitionLog;
 import io.floe.consensus.compaction.CompactionContext;
 import io.floe.consensus.compaction.CompactionPolicy;
@@ -31,10 +32,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -53,8 +51,10 @@ public final class Compactor extends AbstractMatchingBehavior<Compactor.Command>
   private static final Duration TICK = Duration.ofMillis(100);
   private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(15);
 
-  /// A pass stops within milliseconds unless the disk hangs.
-  private static final long STOP_SECONDS = 5;
+  /// Further status requests get no statuses. The schedule itself adds at most four checks.
+  private static final int DESCRIBES_MAX = 1024;
+
+  private static final int PASS_TASKS_MAX = 4096;
 
   public sealed interface Command {}
 
@@ -106,8 +106,8 @@ public final class Compactor extends AbstractMatchingBehavior<Compactor.Command>
   private final CompactionSchedule schedule;
   private final Host host = new Host();
   private final ClockSteps clock = new ClockSteps(System.currentTimeMillis(), System.nanoTime());
-  private final ExecutorService checkThread = thread("floe-compaction-check");
-  private final ExecutorService passThread = thread("floe-compaction");
+  private final Executor checkThread;
+  private final Executor passThread;
   private final Set<Routine> checking = new HashSet<>();
   private final Set<PartitionId> cancelling = new HashSet<>();
 
@@ -115,36 +115,32 @@ public final class Compactor extends AbstractMatchingBehavior<Compactor.Command>
   private final RateMeter rate;
 
   private @Nullable PassRun running;
+  private int describing;
 
   private Compactor(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       CompactionParts parts,
-      CompactionMonitor monitor) {
+      CompactionMonitor monitor,
+      Jobs jobs) {
     super(context);
     context.setLoggerName(Compactor.class);
     this.timers = timers;
     this.parts = parts;
     rate = new RateMeter(parts.settings().bytesPerSecond(), System.nanoTime());
     this.monitor = monitor;
+    checkThread = jobs.pool("compaction-check", 1, 2 * DESCRIBES_MAX);
+    passThread = jobs.pool("compaction", 1, PASS_TASKS_MAX);
     checks = new CompactionChecks(parts);
     schedule = new CompactionSchedule(parts.self(), host);
     timers.startTimerWithFixedDelay(Timer.CHECK, parts.settings().checkInterval());
   }
 
-  public static Behavior<Command> create(CompactionParts parts, CompactionMonitor monitor) {
+  public static Behavior<Command> create(
+      CompactionParts parts, CompactionMonitor monitor, Jobs jobs) {
     return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new Compactor(context, timers, parts, monitor)));
-  }
-
-  private static ExecutorService thread(String name) {
-    return new ThreadPoolExecutor(
-        0,
-        1,
-        1,
-        TimeUnit.SECONDS,
-        new LinkedBlockingQueue<>(),
-        Thread.ofPlatform().daemon().name(name).factory());
+        context ->
+            Behaviors.withTimers(timers -> new Compactor(context, timers, parts, monitor, jobs)));
   }
 
   @Override
@@ -152,7 +148,7 @@ public final class Compactor extends AbstractMatchingBehavior<Compactor.Command>
     switch (command) {
       case Timer timer -> onTimer(timer);
       case Start start -> onStart(start);
-      case Describe describe -> check(new Answer(describe.answer()), describe.partitions());
+      case Describe describe -> onDescribe(describe);
       case Reported reported -> stepRunning(new RewriteEvent.Reported(reported.report()));
       case Checked checked -> onChecked(checked);
       case ForPass each -> each.run().step(each.event(), context());
@@ -166,18 +162,8 @@ public final class Compactor extends AbstractMatchingBehavior<Compactor.Command>
 
   @Override
   public Behavior<Command> onSignal(Signal signal) {
-    if (signal instanceof PostStop) {
-      if (running != null) {
-        running.close();
-      }
-      checkThread.shutdown();
-      passThread.shutdown();
-      try {
-        // The store closes next, and another node may then open its directory.
-        var _ = passThread.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
+    if (signal instanceof PostStop && running != null) {
+      running.close();
     }
     return this;
   }
@@ -235,6 +221,15 @@ public final class Compactor extends AbstractMatchingBehavior<Compactor.Command>
     }
     start.answer().accept(new CompactionMessage.Started(accepted));
     checkWaiting();
+  }
+
+  private void onDescribe(Describe describe) {
+    if (describing == DESCRIBES_MAX) {
+      describe.answer().accept(new CompactionMessage.Described(List.of()));
+    } else {
+      describing++;
+      check(new Answer(describe.answer()), describe.partitions());
+    }
   }
 
   private void checkWaiting() {
@@ -298,7 +293,10 @@ public final class Compactor extends AbstractMatchingBehavior<Compactor.Command>
                   ? new PassEvent.Failed("the partition could not be checked")
                   : new PassEvent.Surveyed(scopes.firstEntry().getValue()),
               context);
-      case Answer answer -> answer.answer().accept(new CompactionMessage.Described(statuses));
+      case Answer answer -> {
+        describing--;
+        answer.answer().accept(new CompactionMessage.Described(statuses));
+      }
       case AfterPass _ -> {}
     }
     CompactionSchedule.Turn turn = schedule.next(context.nowNanos());

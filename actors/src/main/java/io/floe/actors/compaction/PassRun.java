@@ -28,6 +28,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -183,7 +185,8 @@ final class PassRun implements PassEffects {
 
   private CompletableFuture<Long> spareBytes(NodeId node) {
     return node.equals(parts.self().node())
-        ? CompletableFuture.supplyAsync(parts::spareBytes, thread)
+        ? CompletableFuture.completedFuture(parts)
+            .thenApplyAsync(CompactionParts::spareBytes, thread)
         : parts
             .calls()
             .ask(node, new CompactionMessage.AskSpace(), CompactionMessage.Space.class)
@@ -213,7 +216,7 @@ final class PassRun implements PassEffects {
   private void run(Function<WorkPace, PassEvent> task, Function<String, PassEvent> onProblem) {
     WorkPace own = new WorkPace(rate, parts::spareBytes);
     pace = own;
-    thread.execute(
+    execute(
         () -> {
           PassEvent event;
           try {
@@ -227,7 +230,20 @@ final class PassRun implements PassEffects {
             event = onProblem.apply(e.toString());
           }
           host.later(this, event);
-        });
+        },
+        problem -> host.later(this, onProblem.apply(problem)));
+  }
+
+  private void execute(Runnable task, Consumer<String> onRefused) {
+    try {
+      thread.execute(task);
+    } catch (RejectedExecutionException e) {
+      onRefused.accept(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void cleanUp(Runnable task) {
+    execute(task, cause -> LOG.warn("the files of a pass stay until the next start: {}", cause));
   }
 
   @Override
@@ -244,7 +260,7 @@ final class PassRun implements PassEffects {
   public void discard(SegmentId output) {
     cancel();
     // After the write has ended, which may have begun after the node applied the cancellation.
-    thread.execute(
+    cleanUp(
         () -> {
           var _ = parts.store().delete(output);
         });
@@ -260,7 +276,7 @@ final class PassRun implements PassEffects {
   /// Stops the work and frees the scratch space.
   void close() {
     cancel();
-    thread.execute(work::close);
+    cleanUp(work::close);
   }
 
   private void cancel() {

@@ -6,7 +6,6 @@ import io.floe.api.metrics.MetricSource;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreDisk;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -29,7 +28,7 @@ public final class DiskMetrics implements MetricSource {
   }
 
   /// Measures the disks. Blocks.
-  public void refresh() {
+  public void refresh() throws IOException {
     List<Usage> measured = new ArrayList<>();
     try {
       for (StoreDisk disk : store.disks()) {
@@ -45,7 +44,7 @@ public final class DiskMetrics implements MetricSource {
       }
     } catch (IOException e) {
       usages = List.of();
-      throw new UncheckedIOException(e);
+      throw e;
     }
     usages = measured;
   }

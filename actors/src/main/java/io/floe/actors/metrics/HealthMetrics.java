@@ -34,14 +34,12 @@ public final class HealthMetrics implements MetricSource {
   }
 
   /// Examines the cluster. Blocks.
-  public void refresh() {
+  public void refresh() throws ExecutionException, InterruptedException {
     try {
       counts = count(health.get().toCompletableFuture().get());
     } catch (ExecutionException e) {
       counts = List.of();
-      throw new IllegalStateException("cannot examine the cluster's health", e);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
+      throw e;
     }
   }
 

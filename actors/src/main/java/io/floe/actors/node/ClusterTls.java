@@ -2,6 +2,7 @@ package io.floe.actors.node;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.metrics.MetricSource;
 import io.floe.api.tls.TlsMaterial;
 import io.floe.security.settings.ListenerSecurity;
@@ -45,17 +46,17 @@ public final class ClusterTls implements SSLEngineProvider {
 
   /// For `pekko.remote.artery.ssl.ssl-engine-provider`, in an application that joins the cluster.
   public ClusterTls(ActorSystem system) {
-    this(SecuritySettings.of(system.settings().config()));
+    this(new Jobs(Thread.ofVirtual().factory()), SecuritySettings.of(system.settings().config()));
     closeWith(system);
   }
 
   /// Errors: `IllegalArgumentException` for invalid files.
-  ClusterTls(SecuritySettings settings) {
+  ClusterTls(Jobs jobs, SecuritySettings settings) {
     if (settings.cluster() == null) {
       throw new IllegalArgumentException(
           "TLS between nodes needs floe.security.cluster.certificate-file, key-file and ca-file");
     }
-    tls = NodeCertificates.watch("cluster", settings);
+    tls = NodeCertificates.watch(jobs, "cluster", settings);
     tls.onReload(this::closeUntrusted);
   }
 
@@ -68,7 +69,7 @@ public final class ClusterTls implements SSLEngineProvider {
   }
 
   private ClusterTls closeWith(ActorSystem system) {
-    system.registerOnTermination((Runnable) this::close);
+    system.registerOnTermination((Runnable) tls::close);
     return this;
   }
 
@@ -78,10 +79,6 @@ public final class ClusterTls implements SSLEngineProvider {
 
   MetricSource metrics() {
     return tls;
-  }
-
-  void close() {
-    tls.close();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.floe.actors.node;
 
 import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.api.jobs.Jobs;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
@@ -51,15 +52,15 @@ final class ClusterWatcher {
   private @Nullable FoundingTurn founding;
   private @Nullable Island island;
 
-  ClusterWatcher(ActorContext<NodeGuardian.Command> context, NodeId self) {
+  ClusterWatcher(ActorContext<NodeGuardian.Command> context, NodeId self, Jobs jobs) {
     this.context = context;
     this.self = self;
     cluster = Cluster.get(context.getSystem());
     MovedPeers.watch(context.getSystem());
-    RestoredLinks.watch(context.getSystem());
+    RestoredLinks.watch(context.getSystem(), jobs);
     members = new ClusterMembers(cluster.selfMember().uniqueAddress());
     ActorRef<NodeGuardian.Command> guardian = context.getSelf();
-    crashes = new CrashWatches(node -> guardian.tell(new CrashSignal(node)));
+    crashes = new CrashWatches(jobs, node -> guardian.tell(new CrashSignal(node)));
     cluster
         .subscriptions()
         .tell(

@@ -1,5 +1,6 @@
 package io.floe.actors.node;
 
+import io.floe.api.jobs.Jobs;
 import io.floe.consensus.node.CrashDetector;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import jdk.net.ExtendedSocketOptions;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,22 +22,24 @@ import org.slf4j.LoggerFactory;
 /// Nothing is ever sent, so the connection needs no TLS handshake, and a peer of any release
 /// accepts it. The peer's name is looked up for each attempt.
 ///
-/// Thread-safety: any thread. The watch runs on a virtual thread of its own. Source: ADR 51.
+/// Thread-safety: any thread. Each attempt is a task of the node's jobs. Source: ADR 51.
 final class CrashWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CrashWatch.class);
 
   /// Firewalls and NAT gateways forget idle connections, some after a few minutes.
   private static final int KEEPALIVE_SECONDS = 30;
 
+  private final Jobs jobs;
   private final HostPort address;
   private final Runnable onSignal;
   private final CrashDetector detector =
       new CrashDetector(CrashDetector.SIGNAL_INTERVAL_NANOS, System.nanoTime());
-  private final Thread thread = Thread.ofVirtual().name("floe-crash-watch").unstarted(this::run);
+  private volatile @Nullable Socket current;
   private volatile boolean isConnected;
   private volatile boolean isClosed;
 
-  private CrashWatch(HostPort address, Runnable onSignal) {
+  private CrashWatch(Jobs jobs, HostPort address, Runnable onSignal) {
+    this.jobs = jobs;
     this.address = address;
     this.onSignal = onSignal;
   }
@@ -43,9 +47,9 @@ final class CrashWatch implements AutoCloseable {
   /// Starts watching.
   ///
   /// @param onSignal runs on the watch's thread
-  static CrashWatch start(HostPort address, Runnable onSignal) {
-    CrashWatch watch = new CrashWatch(address, onSignal);
-    watch.thread.start();
+  static CrashWatch start(Jobs jobs, HostPort address, Runnable onSignal) {
+    CrashWatch watch = new CrashWatch(jobs, address, onSignal);
+    watch.attemptAfter(0);
     return watch;
   }
 
@@ -53,20 +57,17 @@ final class CrashWatch implements AutoCloseable {
     return isConnected;
   }
 
-  private void run() {
-    try {
-      while (!isClosed) {
-        attempt();
-        Thread.sleep(Duration.ofNanos(detector.pauseNanos()));
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+  private void attemptAfter(long pauseNanos) {
+    var _ = jobs.after("crash-watch", Duration.ofNanos(pauseNanos), this::attempt);
   }
 
   private void attempt() {
     // A socket without arguments would use the JVM's SOCKS proxy, and Pekko does not.
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      current = socket;
+      if (isClosed) {
+        return;
+      }
       keepAlive(socket);
       socket.connect(
           new InetSocketAddress(address.host(), address.port()),
@@ -81,6 +82,7 @@ final class CrashWatch implements AutoCloseable {
       LOG.atDebug().addKeyValue("address", address).log("cannot watch a peer: {}", e.toString());
       detector.failed();
     }
+    attemptAfter(detector.pauseNanos());
   }
 
   /// The idle time applies only to the first probe; the later ones follow at the interval.
@@ -106,10 +108,17 @@ final class CrashWatch implements AutoCloseable {
     detector.closed(System.nanoTime());
   }
 
-  /// Does not wait. Interrupting a virtual thread closes the socket on which it blocks.
+  /// Does not wait. Closing the socket ends the attempt that blocks on it.
   @Override
   public void close() {
     isClosed = true;
-    thread.interrupt();
+    Socket socket = current;
+    try {
+      if (socket != null) {
+        socket.close();
+      }
+    } catch (IOException e) {
+      LOG.atDebug().addKeyValue("address", address).log("cannot close a watch: {}", e.toString());
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.floe.actors.node;
 
+import io.floe.api.jobs.Jobs;
 import io.floe.model.NodeId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,6 +13,7 @@ import java.util.function.Consumer;
 ///
 /// Thread-safety: any thread.
 final class CrashWatches implements AutoCloseable {
+  private final Jobs jobs;
   private final Consumer<NodeId> onSignal;
   private final Map<Peer, CrashWatch> watches = new ConcurrentHashMap<>();
 
@@ -21,13 +23,15 @@ final class CrashWatches implements AutoCloseable {
   record Peer(NodeId node, HostPort address, long uid) {}
 
   /// @param onSignal runs on any thread
-  CrashWatches(Consumer<NodeId> onSignal) {
+  CrashWatches(Jobs jobs, Consumer<NodeId> onSignal) {
+    this.jobs = jobs;
     this.onSignal = onSignal;
   }
 
   /// Does nothing if the peer is watched already.
   void watch(Peer peer) {
-    watches.computeIfAbsent(peer, _ -> CrashWatch.start(peer.address(), () -> signal(peer.node())));
+    watches.computeIfAbsent(
+        peer, _ -> CrashWatch.start(jobs, peer.address(), () -> signal(peer.node())));
   }
 
   void forget(Peer peer) {

@@ -1,5 +1,6 @@
 package io.floe.actors.node;
 
+import io.floe.api.jobs.Jobs;
 import io.floe.model.TextEncoding;
 import io.floe.security.tls.Reloader;
 import io.floe.transport.Authentication;
@@ -60,8 +61,8 @@ final class DataKeyFile implements AutoCloseable {
   }
 
   /// Passes on each later change, until [#close].
-  void follow(Duration interval, Consumer<Authentication> onChange) {
-    reloader.start(interval, () -> onChange.accept(reload()));
+  void follow(Jobs jobs, Duration interval, Consumer<Authentication> onChange) {
+    reloader.start(jobs, interval, () -> onChange.accept(reload()));
   }
 
   Authentication reload() {

@@ -1,10 +1,11 @@
 package io.floe.actors.node;
 
+import io.floe.api.jobs.Job;
+import io.floe.api.jobs.Jobs;
+import io.floe.api.jobs.Pace;
 import io.floe.storage.StoreException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,66 +26,43 @@ final class GenerationWriter implements AutoCloseable {
 
   private final DirectoryGenerations generations;
   private final Supplier<@Nullable String> clusterId;
-  private final Duration interval;
-  private final CountDownLatch closing = new CountDownLatch(1);
-  private final Thread thread =
-      Thread.ofPlatform().name("floe-generations").daemon().unstarted(this::run);
-  private boolean isFailing;
-
-  private GenerationWriter(
-      DirectoryGenerations generations, Supplier<@Nullable String> clusterId, Duration interval) {
-    this.generations = generations;
-    this.clusterId = clusterId;
-    this.interval = interval;
-  }
+  private final Job job;
 
   /// Returns when the first generation is durable.
   ///
   /// @param clusterId null until the node has joined a cluster
-  static GenerationWriter start(
-      DirectoryGenerations generations, Supplier<@Nullable String> clusterId, Duration interval) {
-    GenerationWriter writer = new GenerationWriter(generations, clusterId, interval);
-    writer.advance(true);
-    writer.thread.start();
-    return writer;
+  GenerationWriter(
+      Jobs jobs,
+      DirectoryGenerations generations,
+      Supplier<@Nullable String> clusterId,
+      Duration interval) {
+    this.generations = generations;
+    this.clusterId = clusterId;
+    advanceOnce();
+    job = jobs.repeat("generations", Pace.every(interval).delayed(), () -> advance(false));
   }
 
-  private void run() {
+  private void advanceOnce() {
     try {
-      while (!closing.await(interval.toNanos(), TimeUnit.NANOSECONDS)) {
-        advance(false);
-      }
       advance(true);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    } catch (StoreException | IOException e) {
+      LOG.atWarn()
+          .addKeyValue("cause", e.toString())
+          .log("cannot list the node's directories to write their generation");
     }
   }
 
-  private void advance(boolean evenOnOneDisk) {
+  private synchronized void advance(boolean evenOnOneDisk) throws StoreException, IOException {
     String cluster = clusterId.get();
-    try {
-      if (cluster != null && (evenOnOneDisk || generations.areApart())) {
-        generations.advance(cluster);
-      }
-      isFailing = false;
-    } catch (StoreException | IOException e) {
-      if (!isFailing) {
-        LOG.atWarn()
-            .addKeyValue("cause", e.toString())
-            .log("cannot list the node's directories to write their generation");
-      }
-      isFailing = true;
+    if (cluster != null && (evenOnOneDisk || generations.areApart())) {
+      generations.advance(cluster);
     }
   }
 
   /// Call it before the data directory is unlocked.
   @Override
   public void close() {
-    closing.countDown();
-    try {
-      var _ = thread.join(CLOSE_TIMEOUT);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    job.close();
+    Jobs.runLast("generations", CLOSE_TIMEOUT, this::advanceOnce);
   }
 }

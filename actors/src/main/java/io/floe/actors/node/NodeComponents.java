@@ -142,6 +142,7 @@ final class NodeComponents {
             (NodeId from, SegmentId segment, Consumer<byte @Nullable []> onTable) ->
                 plane.fetchTable(from, segment, PRODUCER_STATE_TIMEOUT, onTable),
             mayBlock,
+            parts.jobs(),
             onFailed);
     footers.settle(plan);
     parts.store().forgetRecovered();
@@ -164,7 +165,8 @@ final class NodeComponents {
             segment -> guardian.tell(new DamageFound(segment)),
             traffic,
             replicationMetrics,
-            partitionTransactions);
+            partitionTransactions,
+            parts.jobs());
     ReadableEnds readable = new ReadableEnds();
     MetadataFreshness freshness = new MetadataFreshness(metadata, System::nanoTime);
     spawnWatched(MetadataProbe.create(freshness, metadataLog), "metadata-probe");
@@ -267,7 +269,7 @@ final class NodeComponents {
 
   private void startCompaction(CompactionParts parts) {
     ActorRef<Compactor.Command> compactor =
-        spawnWatched(Compactor.create(parts, compaction), "compaction");
+        spawnWatched(Compactor.create(parts, compaction, log.jobs()), "compaction");
     new CompactionServer(parts, compactor, replication.puller()).serve();
   }
 
@@ -280,10 +282,10 @@ final class NodeComponents {
     findings.register(new NetworkFindings(plane::statistics));
     StoreMetrics store = new StoreMetrics(parts.store(), log::metadata);
     metrics.register(store);
-    metrics.refreshInBackground("store", store::refresh);
+    metrics.refreshWith(parts.jobs(), "store", store::refresh);
     DiskMetrics disks = new DiskMetrics(parts.store());
     metrics.register(disks);
-    metrics.refreshInBackground("disks", disks::refresh);
+    metrics.refreshWith(parts.jobs(), "disks", disks::refresh);
     Duration warningAge =
         context.getSystem().settings().config().getDuration("floe.partition.transaction-warning");
     TransactionHealth transactionHealth =
@@ -297,7 +299,7 @@ final class NodeComponents {
     findings.register(refusals::findings);
     HealthMetrics health = new HealthMetrics(() -> log.admin().health(Caller.NODE));
     metrics.register(health);
-    metrics.refreshInBackground("health", health::refresh);
+    metrics.refreshWith(parts.jobs(), "health", health::refresh);
     String version =
         Objects.requireNonNullElse(
             getClass().getPackage().getImplementationVersion(), "(not packaged)");

@@ -18,6 +18,7 @@ import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.node.HandOver;
 import io.floe.consensus.node.NodeRules;
 import io.floe.consensus.node.NodeStartup;
 import io.floe.consensus.placement.LivenessView;
@@ -38,7 +39,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -158,7 +158,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
     context.setLoggerName(NodeGuardian.class);
     this.parts = parts;
     this.startup = new NodeStartup(NodeRules.SAFE, parts.topicDefaults(), new StartupEffects());
-    this.cluster = new ClusterWatcher(context, parts.identity().nodeId());
+    this.cluster = new ClusterWatcher(context, parts.identity().nodeId(), parts.jobs());
     this.metadataLog =
         context.spawn(
             RaftActor.create(
@@ -356,19 +356,19 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   }
 
   private void onShutdownStep(NodeShutdown.Step step) {
-    shutdown.handle(
-        step,
-        components == null
-            ? null
-            : new NodeShutdown.Serving(
-                components.partitions(), components.self(), handOverTargets()));
+    shutdown.handle(step, components == null ? null : serving(components));
   }
 
-  private LivenessView handOverTargets() {
-    // No partition can move without the metadata quorum, so no other node counts then.
-    Set<NodeId> reachable = isMetadataAnswering.get() ? cluster.reachableNodes() : Set.of();
-    // A process that Pekko reaches may not be the registered one, such as a wiped node that waits.
-    return Objects.requireNonNull(livenessView.get()).with(startup.metadata()).among(reachable);
+  private NodeShutdown.Serving serving(NodeComponents node) {
+    return new NodeShutdown.Serving(
+        node.partitions(),
+        node.self(),
+        new HandOver.Check(
+            Objects.requireNonNull(livenessView.get()).with(startup.metadata()),
+            cluster.reachableNodes(),
+            isMetadataAnswering.get(),
+            node.partitions().misdirectedAppends(),
+            System.nanoTime()));
   }
 
   private void onFatal(Throwable cause) {

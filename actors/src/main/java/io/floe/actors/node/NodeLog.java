@@ -118,6 +118,7 @@ final class NodeLog implements LogService, Log {
             livenessView,
             status,
             replication,
+            jobs,
             peers,
             findings,
             refusals,

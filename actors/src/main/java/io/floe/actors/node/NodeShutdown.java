@@ -3,15 +3,11 @@ package io.floe.actors.node;
 import io.floe.actors.metadata.ClusterReply;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.partition.Partitions;
-import io.floe.consensus.placement.LivenessView;
+import io.floe.consensus.node.HandOver;
+import io.floe.consensus.node.NodeRules;
 import io.floe.consensus.placement.StopPlan;
-import io.floe.model.PartitionId;
-import io.floe.model.SegmentId;
 import io.floe.model.metadata.WriterId;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -32,7 +28,7 @@ final class NodeShutdown {
   /// A step of the shutdown. `done` is counted down after the last step of each request.
   sealed interface Step extends NodeGuardian.Command {}
 
-  /// Hands partitions over until [HandOverProgress] says that the listeners may close.
+  /// Hands partitions over until the [HandOver] says that the listeners may close.
   record HandOverPartitions(long deadlineNanos, CountDownLatch done) implements Step {}
 
   /// Stops accepting appends, waits for those in flight, and transfers metadata leadership.
@@ -43,14 +39,11 @@ final class NodeShutdown {
   private record LeaderTransferred(CountDownLatch done) implements Step {}
 
   /// What the shutdown needs of a node that serves.
-  ///
-  /// @param view the nodes that can take partitions now
-  record Serving(Partitions partitions, WriterId self, LivenessView view) {}
+  record Serving(Partitions partitions, WriterId self, HandOver.Check now) {}
 
   private final ActorContext<NodeGuardian.Command> context;
   private final ActorRef<MetadataProtocol> metadataLog;
-  private final Map<PartitionId, SegmentId> rollsRequested = new HashMap<>();
-  private @Nullable HandOverProgress progress;
+  private @Nullable HandOver handOver;
 
   NodeShutdown(ActorContext<NodeGuardian.Command> context, ActorRef<MetadataProtocol> metadataLog) {
     this.context = context;
@@ -62,7 +55,7 @@ final class NodeShutdown {
   /// @param node null while the node is still starting
   void handle(Step step, @Nullable Serving node) {
     switch (step) {
-      case HandOverPartitions handOver -> handOver(handOver, node);
+      case HandOverPartitions request -> handOver(request, node);
       case Drain drain -> drain(drain.done(), node);
       case Drained drained ->
           context.ask(
@@ -80,29 +73,35 @@ final class NodeShutdown {
       request.done().countDown();
       return;
     }
-    long misdirected = node.partitions().misdirectedAppends();
-    if (progress == null) {
-      progress = new HandOverProgress(request.deadlineNanos(), misdirected);
+    if (handOver == null) {
+      Moves moves = new Moves(node.partitions());
+      handOver =
+          new HandOver(
+              node.self(), request.deadlineNanos(), node.now().refused(), NodeRules.SAFE, moves);
     }
-    List<StopPlan.Move> left = StopPlan.of(node.view(), node.self());
-    for (StopPlan.Move move : left) {
-      if (!move.segment().equals(rollsRequested.put(move.partition(), move.segment()))) {
-        node.partitions().roll(move.partition(), move.segment(), "the node stops", move.writer());
+    if (handOver.check(node.now())) {
+      handOver = null;
+      request.done().countDown();
+    } else {
+      context.scheduleOnce(CHECK_INTERVAL, context.getSelf(), request);
+    }
+  }
+
+  private record Moves(Partitions partitions) implements HandOver.Effects {
+    @Override
+    public void roll(StopPlan.Move move) {
+      partitions.roll(move.partition(), move.segment(), "the node stops", move.writer());
+    }
+
+    @Override
+    public void ended(int requested, int left) {
+      if (requested > 0) {
+        LOG.atInfo()
+            .addKeyValue("partitions", requested)
+            .addKeyValue("left", left)
+            .log("handed partitions over to other nodes");
       }
     }
-    if (!progress.isOver(!left.isEmpty(), misdirected, System.nanoTime())) {
-      context.scheduleOnce(CHECK_INTERVAL, context.getSelf(), request);
-      return;
-    }
-    if (!rollsRequested.isEmpty()) {
-      LOG.atInfo()
-          .addKeyValue("partitions", rollsRequested.size())
-          .addKeyValue("left", left.size())
-          .log("handed partitions over to other nodes");
-    }
-    rollsRequested.clear();
-    progress = null;
-    request.done().countDown();
   }
 
   private void drain(CountDownLatch done, @Nullable Serving node) {

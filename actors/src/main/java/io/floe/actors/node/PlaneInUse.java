@@ -1,6 +1,7 @@
 package io.floe.actors.node;
 
 import io.floe.actors.replication.DataPlane;
+import io.floe.api.jobs.Jobs;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -12,11 +13,13 @@ import org.jspecify.annotations.Nullable;
 final class PlaneInUse {
   private final AtomicReference<@Nullable DataPlane> plane = new AtomicReference<>();
   private volatile boolean isClosed;
+  private final Jobs jobs;
   private final @Nullable DataKeyFile keys;
   private final Duration reloadInterval;
 
   /// The plane follows the file `keys`, if there is one.
-  PlaneInUse(@Nullable DataKeyFile keys, Duration reloadInterval) {
+  PlaneInUse(Jobs jobs, @Nullable DataKeyFile keys, Duration reloadInterval) {
+    this.jobs = jobs;
     this.keys = keys;
     this.reloadInterval = reloadInterval;
   }
@@ -24,7 +27,7 @@ final class PlaneInUse {
   void opened(DataPlane started) {
     plane.set(started);
     if (keys != null) {
-      keys.follow(reloadInterval, started::useKeys);
+      keys.follow(jobs, reloadInterval, started::useKeys);
     }
     if (isClosed) {
       close();

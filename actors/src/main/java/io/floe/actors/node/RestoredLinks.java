@@ -1,5 +1,6 @@
 package io.floe.actors.node;
 
+import io.floe.api.jobs.Jobs;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -24,9 +25,10 @@ import org.slf4j.LoggerFactory;
 /// succeeds after one that got no answer. A node that is only slow or paused still accepts
 /// connections, and keeps them.
 ///
-/// Thread-safety: a virtual thread for each silent member. Source: ADR 22.
+/// Thread-safety: a task of the node's jobs for each silent member. Source: ADR 22.
 final class RestoredLinks {
   private static final Logger LOG = LoggerFactory.getLogger(RestoredLinks.class);
+  private static final String JOB = "link-probe";
   private static final Duration INTERVAL = Duration.ofMillis(250);
   private static final int CONNECT_MILLIS = 400;
 
@@ -38,17 +40,19 @@ final class RestoredLinks {
   private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
 
   private final ActorSystem<?> system;
+  private final Jobs jobs;
   private final PekkoConnections connections;
   private final Set<Address> probed = ConcurrentHashMap.newKeySet();
 
-  private RestoredLinks(ActorSystem<?> system) {
+  private RestoredLinks(ActorSystem<?> system, Jobs jobs) {
     this.system = system;
+    this.jobs = jobs;
     connections = new PekkoConnections(system);
   }
 
   /// Checks until the actor system ends.
-  static void watch(ActorSystem<?> system) {
-    RestoredLinks links = new RestoredLinks(system);
+  static void watch(ActorSystem<?> system, Jobs jobs) {
+    RestoredLinks links = new RestoredLinks(system, jobs);
     system
         .scheduler()
         .scheduleWithFixedDelay(INTERVAL, INTERVAL, links::check, system.executionContext());
@@ -69,7 +73,7 @@ final class RestoredLinks {
   private void check() {
     for (Address peer : silentMembers()) {
       if (probed.add(peer)) {
-        Thread.ofVirtual().name("floe-link-probe").start(() -> probe(peer));
+        var _ = jobs.after(JOB, Duration.ZERO, () -> probe(peer));
       }
     }
   }
@@ -77,7 +81,8 @@ final class RestoredLinks {
   private void probe(Address peer) {
     try {
       boolean wasDown = false;
-      while (!system.getWhenTerminated().toCompletableFuture().isDone()
+      while (!jobs.isClosed()
+          && !system.getWhenTerminated().toCompletableFuture().isDone()
           && silentMembers().contains(peer)) {
         if (!isAccepting(peer)) {
           wasDown = true;
@@ -90,17 +95,20 @@ final class RestoredLinks {
               .log("a node answers again; reconnecting");
           connections.close(peer);
         }
-        Thread.sleep(ANSWERED_PAUSE);
+        pause(ANSWERED_PAUSE);
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     } finally {
       probed.remove(peer);
     }
   }
 
+  /// Ends early when the node is closed.
+  private void pause(Duration duration) {
+    jobs.after(JOB, duration).exceptionally(_ -> null).join();
+  }
+
   /// Takes some time if it fails, so that the caller may repeat it at once.
-  private static boolean isAccepting(Address peer) throws InterruptedException {
+  private boolean isAccepting(Address peer) {
     try (Socket socket = new Socket()) {
       socket.connect(
           new InetSocketAddress(peer.getHost().orElseThrow(), peer.getPort().orElseThrow()),
@@ -109,7 +117,7 @@ final class RestoredLinks {
     } catch (SocketTimeoutException e) {
       return false;
     } catch (IOException e) {
-      Thread.sleep(CONNECT_MILLIS);
+      pause(Duration.ofMillis(CONNECT_MILLIS));
       return false;
     }
   }

@@ -1,5 +1,8 @@
 package io.floe.actors.node;
 
+import io.floe.api.jobs.Job;
+import io.floe.api.jobs.Jobs;
+import io.floe.api.jobs.Pace;
 import io.floe.api.tls.TlsFailures;
 import io.floe.api.tls.TlsFiles;
 import io.floe.api.tls.TlsMaterial;
@@ -13,8 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -39,36 +40,31 @@ final class SeedProbe {
   ///
   /// @param tls null if this node uses none
   static void start(
+      Jobs jobs,
       ActorSystem<?> system,
       List<HostPort> seeds,
       @Nullable ClusterTls tls,
       CompletableFuture<?> started) {
-    CountDownLatch ended = new CountDownLatch(1);
-    var _ = started.whenComplete((_, _) -> ended.countDown());
-    Thread.ofPlatform()
-        .daemon()
-        .name("floe-seed-probe")
-        .start(() -> run(system, seeds, tls, ended));
+    Map<HostPort, String> logged = new HashMap<>();
+    Job.Step probe =
+        () -> {
+          for (HostPort seed : seeds) {
+            if (!started.isDone() && isSilent(system, seed)) {
+              report(seed, problem(seed, tls == null ? null : tls.current()), logged);
+            }
+          }
+        };
+    Job job = jobs.repeat("seed-probe", Pace.every(INTERVAL).delayed(), probe);
+    var _ = started.whenComplete((_, _) -> job.close());
   }
 
-  private static void run(
-      ActorSystem<?> system, List<HostPort> seeds, @Nullable ClusterTls tls, CountDownLatch ended) {
-    Map<HostPort, String> logged = new HashMap<>();
-    try {
-      while (!ended.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
-        for (HostPort seed : seeds) {
-          String problem =
-              isSilent(system, seed) ? problem(seed, tls == null ? null : tls.current()) : null;
-          if (problem != null && !problem.equals(logged.put(seed, problem))) {
-            LOG.atError()
-                .addKeyValue("seed", seed)
-                .addKeyValue("cause", problem)
-                .log("Cannot join the cluster through a seed");
-          }
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  private static void report(
+      HostPort seed, @Nullable String problem, Map<HostPort, String> logged) {
+    if (problem != null && !problem.equals(logged.put(seed, problem))) {
+      LOG.atError()
+          .addKeyValue("seed", seed)
+          .addKeyValue("cause", problem)
+          .log("Cannot join the cluster through a seed");
     }
   }
 

@@ -2,6 +2,7 @@ package io.floe.actors.partition;
 
 import io.floe.actors.replication.Finishing;
 import io.floe.actors.replication.FollowedProducers;
+import io.floe.api.jobs.Jobs;
 import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.StartupRecovery;
 import io.floe.model.SegmentId;
@@ -9,6 +10,7 @@ import io.floe.model.metadata.ReplicaId;
 import io.floe.storage.RecoveredSegment;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
@@ -17,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,11 +35,11 @@ import org.slf4j.LoggerFactory;
 /// Thread-safety: any thread.
 public final class Footers implements Finishing {
   private static final Logger LOG = LoggerFactory.getLogger(Footers.class);
-  private static final long RETRY_SECONDS = 1;
+  private static final Duration RETRY = Duration.ofSeconds(1);
 
   private final SegmentStore store;
   private final Executor mayBlock;
-  private final Executor later;
+  private final Jobs jobs;
   private final Consumer<Throwable> onFatal;
   private final ProducerStates tables;
   private final OutcomeLists outcomes;
@@ -59,12 +60,20 @@ public final class Footers implements Finishing {
       ReplicaId self,
       PeerProducerStates others,
       Executor mayBlock,
+      Jobs jobs,
       Consumer<Throwable> onFatal) {
     this.store = store;
     this.mayBlock = mayBlock;
-    this.later = CompletableFuture.delayedExecutor(RETRY_SECONDS, TimeUnit.SECONDS, mayBlock);
+    this.jobs = jobs;
     this.onFatal = onFatal;
-    this.tables = new ProducerStates(objects, store, self, others, mayBlock);
+    this.tables =
+        new ProducerStates(
+            objects,
+            store,
+            self,
+            others,
+            mayBlock,
+            () -> jobs.after("producer-state", ProducerStates.FETCH_PAUSE));
     this.outcomes =
         new OutcomeLists(objects, store, self, others, mayBlock, OutcomeLists.CACHE_WEIGHT_MAX);
   }
@@ -258,8 +267,8 @@ public final class Footers implements Finishing {
                   .addKeyValue("segment", segment)
                   .addKeyValue("cause", e.getMessage())
                   .log("no space for a footer: tried again");
-              return CompletableFuture.supplyAsync(() -> segment, later)
-                  .thenCompose(again -> sealed(again, endOffset, table));
+              return jobs.after("footer", RETRY)
+                  .thenComposeAsync(_ -> sealed(segment, endOffset, table), mayBlock);
             })
         .thenCompose(stage -> stage);
   }

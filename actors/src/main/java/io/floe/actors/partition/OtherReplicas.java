@@ -1,6 +1,7 @@
 package io.floe.actors.partition;
 
 import io.floe.actors.replication.DataPlane;
+import io.floe.api.jobs.Jobs;
 import io.floe.model.LogSlice;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
@@ -19,9 +20,9 @@ interface OtherReplicas {
   /// The summary of a sealed segment; null if no replica responds.
   SegmentReads.@Nullable Summary summary(SegmentRecord segment);
 
-  static OtherReplicas of(ReplicaId self, DataPlane plane) {
+  static OtherReplicas of(ReplicaId self, DataPlane plane, Jobs jobs) {
     // Not the check's own pool, which the waiting check could exhaust.
-    PeerSegmentSource peers = PeerSegmentSource.of(self, plane, Thread::startVirtualThread);
+    PeerSegmentSource peers = PeerSegmentSource.of(self, plane, jobs.run("replica-read"));
     return new OtherReplicas() {
       @Override
       public LogSlice read(SegmentRecord segment, long offset, long endOffset, int maxBytes)

@@ -4,6 +4,7 @@ import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.actors.replication.DataPlane;
+import io.floe.api.jobs.Jobs;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.model.PartitionId;
@@ -54,7 +55,8 @@ public record PartitionShared(
     Consumer<SegmentId> onDamaged,
     TrafficMetrics traffic,
     ReplicationMetrics replicationMetrics,
-    PartitionTransactions transactions) {
+    PartitionTransactions transactions,
+    Jobs jobs) {
 
   ProducerStates tables() {
     return footers.tables();

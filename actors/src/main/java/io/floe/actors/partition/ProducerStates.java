@@ -23,7 +23,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PVector;
@@ -50,7 +49,7 @@ final class ProducerStates {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerStates.class);
 
   /// Whoever rolled a segment writes its footer a moment after the roll.
-  private static final Duration FETCH_PAUSE = Duration.ofMillis(100);
+  static final Duration FETCH_PAUSE = Duration.ofMillis(100);
 
   private static final int FETCH_ROUNDS = 30;
 
@@ -62,7 +61,7 @@ final class ProducerStates {
   private final ReplicaId self;
   private final PeerProducerStates others;
   private final Executor mayBlock;
-  private final Executor later;
+  private final Supplier<CompletionStage<?>> pause;
   private final FollowedProducers followed = new FollowedProducers();
 
   /// Left-over segments that have no footer yet.
@@ -75,35 +74,20 @@ final class ProducerStates {
   /// @param isWhole whether no batch was passed over
   private record Made(ProducerState table, boolean isWhole) {}
 
-  ProducerStates(
-      ObjectSegments objects,
-      SegmentStore store,
-      ReplicaId self,
-      PeerProducerStates others,
-      Executor mayBlock) {
-    this(
-        objects,
-        store,
-        self,
-        others,
-        mayBlock,
-        CompletableFuture.delayedExecutor(FETCH_PAUSE.toMillis(), TimeUnit.MILLISECONDS, mayBlock));
-  }
-
-  /// @param later runs what others are asked again
+  /// @param pause completes when the others may be asked again
   ProducerStates(
       ObjectSegments objects,
       SegmentStore store,
       ReplicaId self,
       PeerProducerStates others,
       Executor mayBlock,
-      Executor later) {
+      Supplier<CompletionStage<?>> pause) {
     this.objects = objects;
     this.store = store;
     this.self = self;
     this.others = others;
     this.mayBlock = mayBlock;
-    this.later = later;
+    this.pause = pause;
   }
 
   FollowedProducers followed() {
@@ -254,8 +238,7 @@ final class ProducerStates {
                             + " gave the producer state at the end of segment "
                             + segment.id()));
               }
-              return CompletableFuture.supplyAsync(() -> roundsLeft - 1, later)
-                  .thenCompose(left -> fetched(segment, holders, left));
+              return pause.get().thenCompose(_ -> fetched(segment, holders, roundsLeft - 1));
             });
   }
 

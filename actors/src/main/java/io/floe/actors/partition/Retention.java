@@ -35,10 +35,6 @@ import org.jspecify.annotations.Nullable;
 /// comes late or twice is harmless: the metadata judges it. Files are none of its business: every
 /// node deletes its copies when it applies the entry.
 public final class Retention extends AbstractMatchingBehavior<Retention.Command> {
-  /// A check may wait for peers, so it takes no thread of a shared pool.
-  private static final Executor OWN_THREAD =
-      check -> Thread.ofPlatform().daemon().name("floe-retention").start(check);
-
   /// What it is told.
   public sealed interface Command {}
 
@@ -70,6 +66,10 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
   private final LongSupplier clockMillis;
   private final ClockSteps clockSteps;
   private final RetentionCheck check;
+
+  /// A check may wait for peers, so it takes no thread of a shared pool. Only one runs at a time.
+  private final Executor thread;
+
   private final Deque<List<TrimItem>> proposals = new ArrayDeque<>();
   private final Supplier<MetadataState> state;
   private boolean isBusy;
@@ -91,6 +91,7 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
     this.clockMillis = clockMillis;
     this.clockSteps = new ClockSteps(clockMillis.getAsLong(), System.nanoTime());
     this.check = new RetentionCheck(shared, directory, clockMillis);
+    this.thread = shared.jobs().pool("retention", 1, 1);
     timers.startTimerWithFixedDelay(Tick.TICK, interval);
   }
 
@@ -144,8 +145,7 @@ public final class Retention extends AbstractMatchingBehavior<Retention.Command>
     long ageMillis = clockSteps.isDoubted() ? RetentionCheck.CLOCK_IN_DOUBT : nowMillis;
     getContext()
         .pipeToSelf(
-            CompletableFuture.supplyAsync(() -> check.at(seen, ageMillis), OWN_THREAD),
-            Checked::new);
+            CompletableFuture.supplyAsync(() -> check.at(seen, ageMillis), thread), Checked::new);
   }
 
   private void onChecked(Checked checked) {

@@ -67,7 +67,8 @@ final class RetentionCheck {
     this.shared = shared;
     this.directory = directory;
     DataPlane plane = shared.plane();
-    OtherReplicas remote = plane == null ? null : OtherReplicas.of(shared.replica(), plane);
+    OtherReplicas remote =
+        plane == null ? null : OtherReplicas.of(shared.replica(), plane, shared.jobs());
     this.ages = new SegmentAges(shared.store().reads(), remote, clockMillis, System::nanoTime);
   }
 
@@ -80,7 +81,9 @@ final class RetentionCheck {
     Collections.shuffle(topics);
     List<Step> steps = new ArrayList<>();
     for (TopicRecord topic : topics) {
-      checkTopic(state, topic, nowMillis, steps);
+      if (!shared.jobs().isClosed()) {
+        checkTopic(state, topic, nowMillis, steps);
+      }
     }
     if (nowMillis == CLOCK_IN_DOUBT) {
       ages.forgetClockReadings();

@@ -52,7 +52,8 @@ public final class SealedSegments {
     source =
         new TieredSegmentSource(
             LocalSegmentSource.of(shared), shared.footers().outcomes().objects(), List::of);
-    OtherReplicas remote = plane == null ? null : OtherReplicas.of(shared.replica(), plane);
+    OtherReplicas remote =
+        plane == null ? null : OtherReplicas.of(shared.replica(), plane, shared.jobs());
     ages = new SegmentAges(reads, remote, System::currentTimeMillis, System::nanoTime);
   }
 

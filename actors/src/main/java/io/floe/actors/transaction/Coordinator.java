@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -122,9 +123,12 @@ final class Coordinator implements TransactionEffects {
     return isServing ? core.counts(now()) : CoordinatorCounts.NONE;
   }
 
-  /// A load may wait for peers, so it takes no thread of a shared pool.
   void startLoading() {
-    Thread.ofPlatform().daemon().name("floe-transactions-load-" + index()).start(this::load);
+    try {
+      parts.loaders().execute(this::load);
+    } catch (RejectedExecutionException e) {
+      actor.tell(new CoordinatorActor.LoadFailed(this, String.valueOf(e.getMessage())));
+    }
   }
 
   private void load() {

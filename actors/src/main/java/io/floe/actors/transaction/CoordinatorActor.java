@@ -2,6 +2,7 @@ package io.floe.actors.transaction;
 
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
@@ -21,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Signal;
@@ -42,12 +44,23 @@ final class CoordinatorActor extends AbstractMatchingBehavior<CoordinatorActor.C
   /// The pause before a coordinator that failed is loaded again in the same epoch.
   private static final Duration RELOAD_BACKOFF = Duration.ofMillis(500);
 
+  /// More than the default number of partitions, so that no load waits for another.
+  private static final int LOADS_MAX = 64;
+
+  private static final int LOADS_WAITING_MAX = 1024;
+
   record Parts(
       Log log,
       Admin admin,
       TransactionSettings settings,
       MarkerSender markers,
-      TransactionMetrics metrics) {}
+      TransactionMetrics metrics,
+      Executor loaders) {}
+
+  /// A load may wait for peers, so it takes no thread of a shared pool.
+  static Executor loaders(Jobs jobs) {
+    return jobs.pool("transactions-load", LOADS_MAX, LOADS_WAITING_MAX);
+  }
 
   sealed interface Command {}
 

@@ -74,7 +74,13 @@ public final class NodeTransactions implements Transactions, Verifier {
     ActorRef<CoordinatorActor.Command> actor =
         spawner.spawn(
             CoordinatorActor.create(
-                new CoordinatorActor.Parts(log, node.admin(), settings, markers, metrics)),
+                new CoordinatorActor.Parts(
+                    log,
+                    node.admin(),
+                    settings,
+                    markers,
+                    metrics,
+                    CoordinatorActor.loaders(node.jobs()))),
             "transactions");
     CoordinatorRouter router = new CoordinatorRouter(log, node.peers(), markers, actor);
     return new NodeTransactions(

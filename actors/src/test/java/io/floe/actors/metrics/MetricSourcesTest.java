@@ -71,7 +71,7 @@ class MetricSourcesTest {
   }
 
   @Test
-  void findingsReturnToZeroAndUnknownHealthIsAbsent() {
+  void findingsReturnToZeroAndUnknownHealthIsAbsent() throws Exception {
     ClusterHealth.Finding down =
         new ClusterHealth.Finding(
             ClusterHealth.Severity.WARN,

@@ -150,8 +150,9 @@ class CompactionNodeTest {
     assertThat(running.progress()).isGreaterThanOrEqualTo(0.5);
     List<Thread> threads =
         Thread.getAllStackTraces().keySet().stream()
-            .filter(thread -> thread.getName().equals("floe-compaction"))
+            .filter(thread -> thread.getName().matches("floe-compaction-\\d+"))
             .toList();
+    assertThat(threads).isNotEmpty();
 
     start("");
 

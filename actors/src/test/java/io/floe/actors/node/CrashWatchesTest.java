@@ -3,11 +3,13 @@ package io.floe.actors.node;
 import static io.floe.testsupport.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.api.jobs.Jobs;
 import io.floe.model.NodeId;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import jdk.net.ExtendedSocketOptions;
@@ -19,7 +21,8 @@ class CrashWatchesTest {
   private static final NodeId OTHER = new NodeId(3);
 
   private final List<NodeId> signals = new CopyOnWriteArrayList<>();
-  private final CrashWatches watches = new CrashWatches(signals::add);
+  private final Jobs jobs = new Jobs(Thread.ofVirtual().factory());
+  private final CrashWatches watches = new CrashWatches(jobs, signals::add);
 
   /// The cluster port of a watched process.
   private final class Listener implements AutoCloseable {
@@ -54,6 +57,7 @@ class CrashWatchesTest {
   @AfterEach
   void close() {
     watches.close();
+    assertThat(jobs.close(Duration.ofMinutes(1))).isEmpty();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.floe.actors.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.floe.api.jobs.Jobs;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.StoreIncarnation;
 import io.floe.storage.StoreDirectories;
@@ -132,7 +133,8 @@ class DirectoryGenerationsTest {
   @Test
   void aSnapshotOfARunningNodesDiskIsOutdatedWithoutAStop() throws Exception {
     Duration interval = Duration.ofMillis(10);
-    try (var _ = GenerationWriter.start(generations(), () -> CLUSTER, interval)) {
+    try (var _ =
+        new GenerationWriter(new Jobs(Thread::new), generations(), () -> CLUSTER, interval)) {
       long copied = number("disk/store");
       Waits.await().until(() -> number("data/store") > copied);
     }

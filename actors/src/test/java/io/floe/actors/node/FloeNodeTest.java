@@ -15,6 +15,7 @@ import io.floe.actors.admin.NodeAdmin;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metadata.RaftActor;
 import io.floe.api.Caller;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
@@ -27,7 +28,9 @@ import io.floe.model.TopicId;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.storage.SegmentStore;
+import io.floe.storage.StoreException;
 import io.floe.storage.engine.SegmentStores;
+import io.floe.storage.log.DirectoryLock;
 import io.floe.testsupport.disk.DirectoryContents;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -66,6 +69,29 @@ class FloeNodeTest {
 
   private FloeNode start() throws NodeStartException {
     return FloeNode.start(TestNode.settings(dir, ""));
+  }
+
+  @Test
+  void keepsItsDirectoryLockedUntilItsJobsHaveEnded() throws Exception {
+    CompletableFuture<Throwable> refusal = new CompletableFuture<>();
+    try (FloeNode node = start()) {
+      Jobs jobs = node.log().jobs();
+      CountDownLatch closing = new CountDownLatch(1);
+      jobs.onClose(closing::countDown);
+      jobs.run("slow")
+          .execute(
+              () -> {
+                try {
+                  closing.await();
+                  Thread.sleep(300);
+                  DirectoryLock.acquire(dir).close();
+                } catch (StoreException | InterruptedException e) {
+                  refusal.complete(e);
+                }
+              });
+    }
+
+    assertThat(refusal).isCompletedWithValueMatching(StoreException.class::isInstance);
   }
 
   private List<Path> files(String suffix) throws IOException {

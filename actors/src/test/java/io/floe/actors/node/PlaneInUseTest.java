@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.ReplicationRig;
+import io.floe.api.jobs.Jobs;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,7 +19,7 @@ class PlaneInUseTest {
   /// Nobody else would close it, and the next life of the node could not take its port.
   @Test
   void closesWhatIsOpenedAfterTheEndOfTheNode() throws Exception {
-    PlaneInUse plane = new PlaneInUse(null, Duration.ZERO);
+    PlaneInUse plane = new PlaneInUse(new Jobs(Thread::new), null, Duration.ZERO);
     plane.close();
     DataPlane late = ReplicationRig.plane(dir);
     int port = late.address().port();

@@ -51,7 +51,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -276,7 +275,7 @@ final class CompactedPartition {
         StoredPartition.SELF,
         this::fetchFooter,
         Runnable::run,
-        ForkJoinPool.commonPool());
+        () -> CompletableFuture.runAsync(() -> {}));
   }
 
   ServedPartition serve() {

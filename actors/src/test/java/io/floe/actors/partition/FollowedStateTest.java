@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.actors.Seeds;
 import io.floe.actors.replication.Finishing;
 import io.floe.actors.replication.FollowedProducers;
+import io.floe.api.jobs.Jobs;
 import io.floe.consensus.replication.core.ProducerState;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -58,6 +59,7 @@ class FollowedStateTest {
               new ReplicaId(new NodeId(1), store.incarnation()),
               (from, segment, onTable) -> onTable.accept(null),
               Runnable::run,
+              new Jobs(Thread::new),
               failure -> {});
       byte[] atBase = Finishing.emptyTable(0);
       int outcomes = 0;

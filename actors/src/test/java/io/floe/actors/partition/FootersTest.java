@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.actors.replication.Finishing;
+import io.floe.api.jobs.Jobs;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -70,6 +71,7 @@ class FootersTest {
               new ReplicaId(new NodeId(1), store.incarnation()),
               (from, segment, onTable) -> onTable.accept(null),
               ForkJoinPool.commonPool(),
+              new Jobs(Thread::new),
               fatal::complete);
       assertThatThrownBy(
               () ->
@@ -103,6 +105,7 @@ class FootersTest {
               new ReplicaId(new NodeId(1), store.incarnation()),
               (from, segment, onTable) -> onTable.accept(null),
               Runnable::run,
+              new Jobs(Thread::new),
               failure -> {});
       footers.outcomes().transactionsEnabled();
       long digest = Objects.requireNonNull(store.status(SPEC.id())).digest();
@@ -126,6 +129,7 @@ class FootersTest {
               new ReplicaId(new NodeId(1), store.incarnation()),
               (from, segment, onTable) -> onTable.accept(null),
               Runnable::run,
+              new Jobs(Thread::new),
               failure -> {});
       footers.followed().follow(SPEC.id(), 100, Finishing.emptyTable(100)).append(marker);
       long digest = Objects.requireNonNull(store.status(SPEC.id())).digest();
@@ -146,6 +150,7 @@ class FootersTest {
             new ReplicaId(new NodeId(1), new StoreIncarnation(1)),
             (from, segment, onTable) -> onTable.accept(null),
             tasks::add,
+            new Jobs(Thread::new),
             failure -> {});
     for (int i = 1; i <= 3; i++) {
       var _ = footers.finish(new SegmentId(i), 101, 0, null);

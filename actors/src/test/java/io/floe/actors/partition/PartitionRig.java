@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.metrics.TrafficMetrics;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.log.AppendResult;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.Decision;
@@ -92,6 +93,7 @@ final class PartitionRig {
                 new ReplicaId(self.node(), new StoreIncarnation(1)),
                 (from, segment, onTable) -> onTable.accept(null),
                 mayBlock,
+                new Jobs(Thread::new),
                 fatal::add),
             self,
             new ReplicaId(self.node(), new StoreIncarnation(1)),
@@ -108,7 +110,8 @@ final class PartitionRig {
             segment -> {},
             new TrafficMetrics(),
             new ReplicationMetrics(),
-            new PartitionTransactions(() -> verifier, System::nanoTime));
+            new PartitionTransactions(() -> verifier, System::nanoTime),
+            new Jobs(Thread::new));
     PartitionState state = new PartitionState(id, record());
     router =
         kit.spawn(

@@ -232,7 +232,8 @@ class PartitionRouterTest {
             mine.onDamaged(),
             new TrafficMetrics(),
             new ReplicationMetrics(),
-            mine.transactions());
+            mine.transactions(),
+            mine.jobs());
     rig.served =
         ServedPartition.of(
             others,

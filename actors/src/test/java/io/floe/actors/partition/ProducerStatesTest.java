@@ -138,7 +138,7 @@ class ProducerStatesTest {
               new ReplicaId(new NodeId(1), store.incarnation()),
               (from, id, onTable) -> asked.add(from),
               Runnable::run,
-              Runnable::run);
+              () -> CompletableFuture.completedFuture(null));
 
       assertThatThrownBy(() -> tables.atEnd(segment, 0, null, false))
           .hasMessageContainingAll(dir.toString(), "format version 4, this release supports 3")
@@ -205,7 +205,7 @@ class ProducerStatesTest {
                 onTable.accept(elsewhere);
               },
               mayBlock,
-              ForkJoinPool.commonPool());
+              () -> CompletableFuture.runAsync(() -> {}));
       if (followedRecords > 0) {
         BatchBuilder batch =
             new BatchBuilder(Compression.NONE, 1 << 10).begin(0).producer(7, (short) 3, 0);

@@ -11,6 +11,7 @@ import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.ReplicationRig;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.log.AppendResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
@@ -137,6 +138,7 @@ class WriterWithCopiesTest {
             SELF.replica(),
             (from, id, onTable) -> onTable.accept(null),
             Runnable::run,
+            new Jobs(Thread::new),
             cause -> {}),
         SELF.writer(),
         SELF.replica(),
@@ -153,7 +155,8 @@ class WriterWithCopiesTest {
         damaged -> {},
         new TrafficMetrics(),
         new ReplicationMetrics(),
-        new PartitionTransactions(ManualVerifier::new, System::nanoTime));
+        new PartitionTransactions(ManualVerifier::new, System::nanoTime),
+        new Jobs(Thread::new));
   }
 
   private ActorRef<SegmentWriterCommand> writer(

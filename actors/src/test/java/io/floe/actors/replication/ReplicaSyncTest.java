@@ -10,6 +10,7 @@ import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.partition.Footers;
 import io.floe.actors.partition.ObjectSegments;
+import io.floe.api.jobs.Jobs;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.replication.core.repair.CopyPacer;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
@@ -128,6 +129,7 @@ class ReplicaSyncTest {
             SELF.replica(),
             (from, segment, onTable) -> onTable.accept(null),
             ForkJoinPool.commonPool(),
+            new Jobs(Thread::new),
             FATAL::add);
   }
 

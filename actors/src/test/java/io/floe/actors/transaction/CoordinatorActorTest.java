@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.TestKits;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
@@ -73,7 +74,13 @@ class CoordinatorActorTest {
     actor =
         KIT.spawn(
             CoordinatorActor.create(
-                new CoordinatorActor.Parts(log, null, settings, null, new TransactionMetrics())));
+                new CoordinatorActor.Parts(
+                    log,
+                    null,
+                    settings,
+                    null,
+                    new TransactionMetrics(),
+                    CoordinatorActor.loaders(new Jobs(Thread::new)))));
     actor.tell(CoordinatorActor.Wake.METADATA_CHANGED);
     awaitLoaded();
   }

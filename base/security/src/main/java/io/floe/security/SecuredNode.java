@@ -67,10 +67,13 @@ public final class SecuredNode implements LogService, AutoCloseable {
     AuditSettings auditSettings = settings.audit();
     firstUser = FirstUser.start(node, settings.firstUser());
     authenticator =
-        NodeAuthenticator.start(settings, firstUser::logins, subjects, node.log().refusals());
+        NodeAuthenticator.start(
+            node.jobs(), settings, firstUser::logins, subjects, node.log().refusals());
     Log nodeLog = node.log();
     auditLog =
-        auditSettings.isEnabled() ? AuditLog.start(nodeLog.nodeId(), auditSettings, dataDir) : null;
+        auditSettings.isEnabled()
+            ? AuditLog.start(node.jobs(), nodeLog.nodeId(), auditSettings, dataDir)
+            : null;
     audit = new NodeAudit(auditLog == null ? _ -> {} : auditLog::record);
     Access access =
         new NodeAccess(
@@ -86,7 +89,7 @@ public final class SecuredNode implements LogService, AutoCloseable {
             ? new Guard(access, settings.superUsers(), audit, nodeLog)
             : null;
     log = access.isOn() ? new GuardedLog(nodeLog, access) : nodeLog;
-    admin = guard == null ? node.admin() : new GuardedAdmin(node.admin(), guard);
+    admin = guard == null ? node.admin() : new GuardedAdmin(node.admin(), guard, node.jobs());
     health =
         new SecurityHealth(
             settings.expiryWarning(),

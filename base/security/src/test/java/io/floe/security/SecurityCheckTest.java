@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.floe.api.jobs.Jobs;
 import io.floe.model.InvalidSettingsException;
 import io.floe.security.settings.ListenerSecurity;
 import io.floe.security.settings.ListenerSecurity.Method;
@@ -263,7 +264,10 @@ final class SecurityCheckTest {
             .formatted(cluster, file(directory, root.issue("clients").pem()));
 
     assertThat(node(settings)).singleElement().asString().contains("could join the cluster");
-    assertThatThrownBy(() -> NodeCertificates.watch("test", SecuritySettings.of(config(settings))))
+    assertThatThrownBy(
+            () ->
+                NodeCertificates.watch(
+                    new Jobs(Thread::new), "test", SecuritySettings.of(config(settings))))
         .hasMessageContaining("could join the cluster");
   }
 }

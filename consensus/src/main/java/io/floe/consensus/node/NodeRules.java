@@ -4,6 +4,7 @@ import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.SealTrigger;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.ProcessIncarnation;
+import io.floe.model.SegmentId;
 import io.floe.model.metadata.ReplicaId;
 
 /// Rules of the node cores that a simulation overrides to plant a bug and show that its checkers
@@ -55,6 +56,12 @@ public class NodeRules {
   /// @param wasLost whether an earlier session with the peer was lost
   protected boolean isConnected(boolean isOpen, boolean wasLost) {
     return isOpen;
+  }
+
+  /// Whether a stopping node requests a partition's move again. A writer that had already proposed
+  /// a roll ignores the request, and goes on with another segment.
+  protected boolean requestsMoveAgain(SegmentId requested, SegmentId open) {
+    return !open.equals(requested);
   }
 
   /// Whether a trigger starts a seal. Each reason is the only way out of some failure.

@@ -64,7 +64,10 @@ public final class KafkaGateway implements AutoCloseable {
         if (security.tls() != null) {
           tls =
               ReloadingTls.start(
-                  SocketServer.metricLabel(name), security.tls(), security.node().reloadInterval());
+                  node.jobs(),
+                  SocketServer.metricLabel(name),
+                  security.tls(),
+                  security.node().reloadInterval());
           certificates.add(tls);
         }
         listeners.put(

@@ -72,7 +72,7 @@ public final class MemoryAdmin implements MetadataQuorum {
             this::status,
             this::storeUsage,
             _ -> null);
-    admin = new NodeAdmin(node, this, replication);
+    admin = new NodeAdmin(node, this, replication, log.jobs());
   }
 
   NodeAdmin admin() {

@@ -1,11 +1,11 @@
 package io.floe.api.jobs;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -18,6 +18,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,16 +33,23 @@ import org.slf4j.LoggerFactory;
 /// | [#after] | such a task, after a pause | virtual |
 ///
 /// No thread is ever interrupted, because that would close a file channel that it uses. The owner
-/// of a job ends its waits instead, by closing what it waits for.
+/// of a job ends its waits instead, by closing what it waits for, at the latest in [#onClose].
 ///
-/// Thread-safety: any thread. Only [#close] blocks.
+/// Idle threads end, so an instance without work needs no [#close].
+///
+/// Thread-safety: any thread. Only [#close] and [#runLast] block. Source: ADR 64.
 public final class Jobs {
   private static final Logger LOG = LoggerFactory.getLogger(Jobs.class);
-  private static final long IDLE_SECONDS = 20;
+  private static final long IDLE_SECONDS = 5;
 
   private final ThreadFactory virtualThreads;
-  private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
-  private final List<ExecutorService> executors = new ArrayList<>();
+  private final Set<Thread> workers = ConcurrentHashMap.newKeySet();
+
+  /// The virtual threads, from before their start until their task ends.
+  private final Set<Thread> tasks = ConcurrentHashMap.newKeySet();
+
+  private final Set<Runnable> closeActions = ConcurrentHashMap.newKeySet();
+  private final List<ExecutorService> executors = new CopyOnWriteArrayList<>();
   private final ScheduledThreadPoolExecutor timer;
   private final ThreadPoolExecutor steps;
   private volatile boolean isClosed;
@@ -52,6 +60,8 @@ public final class Jobs {
     timer = new ScheduledThreadPoolExecutor(1, platformThreads("jobs-timer"));
     timer.setRemoveOnCancelPolicy(true);
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+    timer.allowCoreThreadTimeOut(true);
     // Unbounded, but each job has at most one step.
     steps =
         new ThreadPoolExecutor(
@@ -133,14 +143,14 @@ public final class Jobs {
                 try {
                   task.run();
                 } finally {
-                  threads.remove(Thread.currentThread());
+                  tasks.remove(Thread.currentThread());
                 }
               });
       thread.setName(threadName);
       // Registered first, so that a concurrent close either sees it or is seen.
-      threads.add(thread);
+      tasks.add(thread);
       if (isClosed) {
-        threads.remove(thread);
+        tasks.remove(thread);
         throw closed();
       }
       thread.start();
@@ -149,15 +159,52 @@ public final class Jobs {
 
   /// Runs a task after a pause, unless the node is closed or the result is cancelled before.
   public Future<?> after(String name, Duration pause, Runnable task) {
-    // The timer drops the rejection of a node that was closed meanwhile.
     return schedule(() -> run(name).execute(task), pause.toNanos());
   }
 
-  Future<?> schedule(Runnable task, long pauseNanos) {
+  /// Completes after a pause, on a thread as [#run] gives it.
+  ///
+  /// @return fails with [RejectedExecutionException] as soon as the node is closed
+  public CompletableFuture<Void> after(String name, Duration pause) {
+    CompletableFuture<Void> passed = new CompletableFuture<>();
+    Runnable fail = () -> passed.completeExceptionally(closed());
+    onClose(fail);
+    after(
+        name,
+        pause,
+        () -> {
+          closeActions.remove(fail);
+          passed.complete(null);
+        });
+    return passed;
+  }
+
+  Future<?> schedule(Runnable start, long pauseNanos) {
     try {
-      return timer.schedule(task, pauseNanos, TimeUnit.NANOSECONDS);
+      return timer.schedule(() -> startDue(start), pauseNanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private static void startDue(Runnable start) {
+    try {
+      start.run();
+    } catch (RejectedExecutionException closed) {
+      // The node was closed meanwhile.
+    } catch (RuntimeException | Error e) {
+      // For example, no thread can be started. The timer would hide that in a future (ADR 45).
+      Thread thread = Thread.currentThread();
+      thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
+    }
+  }
+
+  /// Runs an action once when [#close] begins, or at once if it has. The action must not block, and
+  /// is kept until then.
+  public void onClose(Runnable action) {
+    closeActions.add(action);
+    if (isClosed && closeActions.remove(action)) {
+      action.run();
     }
   }
 
@@ -166,7 +213,8 @@ public final class Jobs {
     return isClosed;
   }
 
-  /// Starts no more work, and waits for what is running. Idempotent.
+  /// Starts no more work, and waits for what is running, even if the caller was interrupted.
+  /// Idempotent.
   ///
   /// @return the names of the threads that had not ended in time, which are also logged
   public List<String> close(Duration timeout) {
@@ -174,37 +222,60 @@ public final class Jobs {
       isClosed = true;
       executors.forEach(ExecutorService::shutdown);
     }
-    long deadlineNanos = System.nanoTime() + timeout.toNanos();
-    threads.remove(Thread.currentThread());
-    List<String> alive = aliveThreads();
-    try {
-      // Again and again, because a pool replaces a thread that an exception has ended.
-      while (!alive.isEmpty() && deadlineNanos - System.nanoTime() > 0) {
-        for (Thread thread : threads) {
-          TimeUnit.NANOSECONDS.timedJoin(thread, deadlineNanos - System.nanoTime());
-        }
-        alive = aliveThreads();
+    for (Runnable action : closeActions) {
+      if (closeActions.remove(action)) {
+        action.run();
       }
+    }
+    tasks.remove(Thread.currentThread());
+    boolean isInterrupted = Thread.interrupted();
+    try {
+      awaitThreads(System.nanoTime() + timeout.toNanos());
     } catch (InterruptedException e) {
+      isInterrupted = true;
+    }
+    if (isInterrupted) {
       Thread.currentThread().interrupt();
     }
-    if (!alive.isEmpty()) {
+    List<String> alive =
+        Stream.concat(workers.stream().filter(Thread::isAlive), tasks.stream())
+            .map(Thread::getName)
+            .sorted()
+            .toList();
+    if (!alive.isEmpty() && !timeout.isZero()) {
       LOG.atWarn().addKeyValue("threads", alive).log("background work has not ended in time");
     }
     return alive;
   }
 
-  private List<String> aliveThreads() {
-    return threads.stream().filter(Thread::isAlive).map(Thread::getName).sorted().toList();
+  private void awaitThreads(long deadlineNanos) throws InterruptedException {
+    // Until it has terminated, a pool may start further threads for the tasks that it accepted.
+    for (ExecutorService executor : executors) {
+      executor.awaitTermination(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+    }
+    // A join returns at once for a task's thread that is about to start.
+    do {
+      for (Thread thread : Stream.concat(workers.stream(), tasks.stream()).toList()) {
+        TimeUnit.NANOSECONDS.timedJoin(thread, deadlineNanos - System.nanoTime());
+      }
+    } while (!tasks.isEmpty() && deadlineNanos - System.nanoTime() > 0);
+  }
+
+  /// Runs a last write after a node's jobs have ended, and waits for it. If the disk hangs, the
+  /// write is logged and left behind after `timeout`.
+  public static void runLast(String name, Duration timeout, Runnable write) {
+    Jobs own = new Jobs(Thread::new);
+    own.pool(name, 1, 1).execute(write);
+    own.close(timeout);
   }
 
   private ThreadFactory platformThreads(String name) {
     AtomicInteger count = new AtomicInteger();
     return task -> {
-      threads.removeIf(each -> each.getState() == Thread.State.TERMINATED);
+      workers.removeIf(each -> each.getState() == Thread.State.TERMINATED);
       Thread thread = new Thread(task, "floe-" + name + "-" + count.getAndIncrement());
       thread.setDaemon(true);
-      threads.add(thread);
+      workers.add(thread);
       return thread;
     };
   }

@@ -1,20 +1,19 @@
 package io.floe.api.metrics;
 
-import io.floe.model.ScheduledTasks;
+import io.floe.api.jobs.Job;
+import io.floe.api.jobs.Jobs;
+import io.floe.api.jobs.Pace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The metric sources of one node, and the background tasks that compute slow values for them. A
-/// source or task that fails is logged, and affects no other.
+/// The metric sources of one node, and the jobs that compute slow values for them. A source or job
+/// that fails is logged, and affects no other.
 ///
 /// Thread-safety: any thread.
 public final class Metrics implements MetricSource {
@@ -23,21 +22,19 @@ public final class Metrics implements MetricSource {
   private final Duration refreshInterval;
   private final List<MetricSource> sources = new CopyOnWriteArrayList<>();
 
-  /// The sources and tasks that failed the last time, so that a lasting failure is logged once.
-  private final Set<Object> failing = ConcurrentHashMap.newKeySet();
+  /// The sources that failed the last time, so that a lasting failure is logged once.
+  private final Set<MetricSource> failing = ConcurrentHashMap.newKeySet();
 
-  private final List<Refresh> waiting = new ArrayList<>();
-  private final List<ScheduledExecutorService> running = new ArrayList<>();
+  private final List<Runnable> waiting = new ArrayList<>();
+  private final List<Job> running = new ArrayList<>();
   private boolean isRefreshing;
   private volatile boolean isStopped;
-
-  private record Refresh(String name, Runnable task) {}
 
   public Metrics() {
     this(Duration.ofSeconds(15));
   }
 
-  /// @param refreshInterval the pause between two runs of a background task
+  /// @param refreshInterval the pause between two steps of a job
   public Metrics(Duration refreshInterval) {
     this.refreshInterval = refreshInterval;
   }
@@ -51,62 +48,45 @@ public final class Metrics implements MetricSource {
     return sources.stream().filter(type::isInstance).map(type::cast).toList();
   }
 
-  /// Runs `task` periodically between [#startRefreshing] and [#stop]. It may block: each task has
-  /// its own thread, which [#stop] interrupts.
-  public synchronized void refreshInBackground(String name, Runnable task) {
-    waiting.add(new Refresh(name, task));
+  /// Repeats `step` as the job `metrics-NAME`, between [#startRefreshing] and [#stop].
+  public synchronized void refreshWith(Jobs jobs, String name, Job.Step step) {
+    waiting.add(
+        () -> running.add(jobs.repeat("metrics-" + name, Pace.every(refreshInterval), step)));
     startWaiting();
   }
 
-  /// Starts the background tasks. A node whose metrics nobody reads never runs them.
+  /// Starts the jobs. A node whose metrics nobody reads never runs them.
   public synchronized void startRefreshing() {
     isRefreshing = true;
     startWaiting();
   }
 
-  /// Ends the background tasks. From now on nothing is reported, because the values are stale.
+  /// Closes the jobs. From now on nothing is reported, because the values are stale.
   public synchronized void stop() {
     isStopped = true;
-    running.forEach(ScheduledExecutorService::shutdownNow);
+    running.forEach(Job::close);
+  }
+
+  private void startWaiting() {
+    if (isRefreshing && !isStopped) {
+      waiting.forEach(Runnable::run);
+      waiting.clear();
+    }
   }
 
   @Override
   public void collect(MetricSink sink) {
-    if (!isStopped) {
-      sources.forEach(source -> isolate(source, () -> source.collect(sink)));
-    }
-  }
-
-  @SuppressWarnings("FutureReturnValueIgnored") // The task's failures are logged.
-  private void startWaiting() {
-    if (!isRefreshing || isStopped) {
+    if (isStopped) {
       return;
     }
-    for (Refresh refresh : waiting) {
-      ScheduledExecutorService executor =
-          Executors.newSingleThreadScheduledExecutor(
-              task -> {
-                Thread thread = new Thread(task, "floe-metrics-" + refresh.name());
-                thread.setDaemon(true);
-                return thread;
-              });
-      executor.scheduleWithFixedDelay(
-          ScheduledTasks.reportingFailures(() -> isolate(refresh, refresh.task())),
-          0,
-          refreshInterval.toNanos(),
-          TimeUnit.NANOSECONDS);
-      running.add(executor);
-    }
-    waiting.clear();
-  }
-
-  private void isolate(Object part, Runnable work) {
-    try {
-      work.run();
-      failing.remove(part);
-    } catch (RuntimeException e) {
-      if (failing.add(part) && !isStopped) {
-        LOG.atWarn().setCause(e).log("Some metrics could not be collected");
+    for (MetricSource source : sources) {
+      try {
+        source.collect(sink);
+        failing.remove(source);
+      } catch (RuntimeException e) {
+        if (failing.add(source) && !isStopped) {
+          LOG.atWarn().setCause(e).log("Some metrics could not be collected");
+        }
       }
     }
   }

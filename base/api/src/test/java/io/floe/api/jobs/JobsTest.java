@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -115,5 +117,67 @@ final class JobsTest {
     assertThatThrownBy(late::join).hasCauseInstanceOf(RejectedExecutionException.class);
     assertThatThrownBy(() -> jobs.pool("pool", 1, 1).execute(this::block))
         .hasMessage("the node is stopping");
+  }
+
+  @Test
+  void closingEndsPausesAndTheWaitsOfOwners() {
+    assertThat(jobs.after("short", SOON)).succeedsWithin(Duration.ofMinutes(1));
+    CompletableFuture<Void> pause = jobs.after("long", NEVER);
+    jobs.run("waiting").execute(this::block);
+    jobs.onClose(gate::release);
+
+    assertThat(jobs.close(Duration.ofMinutes(1))).isEmpty();
+    assertThat(pause).isCompletedExceptionally();
+    assertThat(jobs.after("late", SOON)).isCompletedExceptionally();
+  }
+
+  @Test
+  void closingWaitsForATaskWhoseThreadHasNotStartedYet() throws Exception {
+    Jobs slow =
+        new Jobs(
+            task ->
+                new Thread(task) {
+                  @Override
+                  public synchronized void start() {
+                    block();
+                    super.start();
+                  }
+                });
+    jobs.run("starter").execute(() -> slow.run("accepted").execute(() -> {}));
+    begun.take();
+
+    assertThat(slow.close(Duration.ZERO)).containsExactly("floe-accepted");
+  }
+
+  @Test
+  void anInterruptedCallerStillWaits() {
+    CountDownLatch never = new CountDownLatch(1);
+    jobs.repeat("slow", Pace.every(NEVER), () -> never.await(100, TimeUnit.MILLISECONDS)).wake();
+
+    Thread.currentThread().interrupt();
+    assertThat(jobs.close(Duration.ofMinutes(1))).isEmpty();
+    assertThat(Thread.interrupted()).isTrue();
+  }
+
+  @Test
+  void anErrorInTheTimerReachesTheUncaughtHandler() throws Exception {
+    BlockingQueue<Throwable> uncaught = new LinkedBlockingQueue<>();
+    Error planted = new OutOfMemoryError("unable to create a thread");
+    Jobs exhausted =
+        new Jobs(
+            task -> {
+              Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> uncaught.add(e));
+              throw planted;
+            });
+    var unused = exhausted.after("task", SOON, () -> {});
+
+    assertThat(uncaught.poll(1, TimeUnit.MINUTES)).isSameAs(planted);
+  }
+
+  @Test
+  void aLastWriteThatHangsIsLeftBehind() throws Exception {
+    Jobs.runLast("last", SOON, this::block);
+
+    assertThat(begun.take().isAlive()).isTrue();
   }
 }

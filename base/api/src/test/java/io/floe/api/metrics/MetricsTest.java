@@ -2,9 +2,9 @@ package io.floe.api.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.api.jobs.Jobs;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -13,18 +13,19 @@ import org.junit.jupiter.api.Test;
 
 class MetricsTest {
   private final Metrics metrics = new Metrics(Duration.ofMillis(1));
+  private final Jobs jobs = new Jobs(Thread::new);
 
   @AfterEach
   void stop() {
     metrics.stop();
+    assertThat(jobs.close(Duration.ofMinutes(1))).isEmpty();
   }
 
   @Test
-  void startsNoThreadUntilSomeoneReadsTheMetrics() throws InterruptedException {
+  void startsNoJobUntilSomeoneReadsTheMetrics() throws InterruptedException {
     CountDownLatch ran = new CountDownLatch(1);
-    metrics.refreshInBackground("unread", ran::countDown);
-    assertThat(Thread.getAllStackTraces().keySet())
-        .noneMatch(thread -> thread.getName().equals("floe-metrics-unread"));
+    metrics.refreshWith(jobs, "unread", ran::countDown);
+    jobs.after("later", Duration.ofMillis(50)).join();
     assertThat(ran.getCount()).isOne();
 
     metrics.startRefreshing();
@@ -34,21 +35,19 @@ class MetricsTest {
   @Test
   void aTaskThatHangsOrFailsStopsNoRefresh() throws Exception {
     CountDownLatch hangs = new CountDownLatch(1);
-    CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+    CountDownLatch released = new CountDownLatch(1);
     CountDownLatch failures = new CountDownLatch(3);
     metrics.startRefreshing();
-    metrics.refreshInBackground(
+    metrics.refreshWith(
+        jobs,
         "hanging",
         () -> {
-          try {
-            hangs.countDown();
-            new CountDownLatch(1).await();
-          } catch (InterruptedException e) {
-            interrupted.complete(true);
-          }
+          hangs.countDown();
+          released.await();
         });
     assertThat(hangs.await(60, TimeUnit.SECONDS)).isTrue();
-    metrics.refreshInBackground(
+    metrics.refreshWith(
+        jobs,
         "failing",
         () -> {
           failures.countDown();
@@ -56,8 +55,7 @@ class MetricsTest {
         });
     assertThat(failures.await(60, TimeUnit.SECONDS)).isTrue();
 
-    metrics.stop();
-    assertThat(interrupted.get(60, TimeUnit.SECONDS)).isTrue();
+    released.countDown();
   }
 
   @Test
@@ -65,7 +63,8 @@ class MetricsTest {
     BlockingQueue<Throwable> uncaught = new LinkedBlockingQueue<>();
     Error planted = new NoClassDefFoundError("planted");
     metrics.startRefreshing();
-    metrics.refreshInBackground(
+    metrics.refreshWith(
+        jobs,
         "erring",
         () -> {
           Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> uncaught.add(e));

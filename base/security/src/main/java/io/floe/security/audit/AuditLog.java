@@ -1,5 +1,8 @@
 package io.floe.security.audit;
 
+import io.floe.api.jobs.Job;
+import io.floe.api.jobs.Jobs;
+import io.floe.api.jobs.Pace;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
@@ -13,12 +16,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes audit events on a thread of its own. Changes have their own file, so that no flood of
-/// logins or denials rotates them away. What cannot be written is dropped and counted.
+/// Writes audit events in a job. Changes have their own file, so that no flood of logins or denials
+/// rotates them away. What cannot be written is dropped and counted.
 ///
 /// Thread-safety: any thread; only [#close] blocks.
 public final class AuditLog implements MetricSource, AutoCloseable {
@@ -35,8 +37,7 @@ public final class AuditLog implements MetricSource, AutoCloseable {
   private final NodeId node;
   private final Output changes;
   private final Output access;
-  private final Thread writer;
-  private volatile boolean isClosed;
+  private final Job writer;
 
   private static final class Output {
     final AuditQueue queue;
@@ -53,23 +54,16 @@ public final class AuditLog implements MetricSource, AutoCloseable {
     }
   }
 
-  private AuditLog(NodeId node, AuditSettings settings, Path directory) {
+  private AuditLog(Jobs jobs, NodeId node, AuditSettings settings, Path directory) {
     this.node = node;
     changes = new Output(settings, directory.resolve(CHANGES_FILE));
     access = new Output(settings, directory.resolve(ACCESS_FILE));
-    writer =
-        Thread.ofPlatform()
-            .name("floe-audit")
-            .daemon()
-            .uncaughtExceptionHandler(EssentialThreads::escalate)
-            .unstarted(this::run);
+    writer = jobs.repeat("audit", Pace.every(WRITE_INTERVAL).delayed(), () -> write(false));
   }
 
-  public static AuditLog start(NodeId node, AuditSettings settings, Path dataDir) {
+  public static AuditLog start(Jobs jobs, NodeId node, AuditSettings settings, Path dataDir) {
     Path directory = Objects.requireNonNullElse(settings.directory(), dataDir.resolve("audit"));
-    AuditLog log = new AuditLog(node, settings, directory);
-    log.writer.start();
-    return log;
+    return new AuditLog(jobs, node, settings, directory);
   }
 
   public void record(AuditEvent event) {
@@ -83,14 +77,14 @@ public final class AuditLog implements MetricSource, AutoCloseable {
         Metric.AUDIT_DROPPED_TOTAL, (double) (changes.queue.dropped() + access.queue.dropped()));
   }
 
-  private void run() {
-    boolean isLast;
-    do {
-      LockSupport.parkNanos(WRITE_INTERVAL.toNanos());
-      isLast = isClosed;
+  private synchronized void write(boolean isLast) {
+    try {
       write(changes, isLast);
       write(access, isLast);
-    } while (!isLast);
+    } catch (RuntimeException e) {
+      // A repetition would go on losing events without counting them.
+      EssentialThreads.escalate(Thread.currentThread(), e);
+    }
   }
 
   private void write(Output output, boolean isLast) {
@@ -129,17 +123,10 @@ public final class AuditLog implements MetricSource, AutoCloseable {
     return line.getBytes(StandardCharsets.UTF_8);
   }
 
-  /// Writes what is queued.
+  /// Writes what is queued, also if the node's jobs are already closed.
   @Override
   public void close() {
-    isClosed = true;
-    LockSupport.unpark(writer);
-    try {
-      if (!writer.join(CLOSE_TIMEOUT)) {
-        LOG.atWarn().log("The last events of the audit log were not written in time");
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    writer.close();
+    Jobs.runLast("audit", CLOSE_TIMEOUT, () -> write(true));
   }
 }

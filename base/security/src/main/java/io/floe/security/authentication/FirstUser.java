@@ -18,11 +18,10 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
@@ -40,7 +39,7 @@ public final class FirstUser implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FirstUser.class);
   private static final String SECTION = "floe.security.first-user";
   private static final int FILE_BYTES_MAX = 4096;
-  private static final long RETRY_SECONDS = 1;
+  private static final Duration RETRY = Duration.ofSeconds(1);
 
   private final LogService node;
   private final AtomicBoolean isProposed = new AtomicBoolean();
@@ -149,8 +148,7 @@ public final class FirstUser implements AutoCloseable {
             problem -> {
               if (problem != null && !isClosed) {
                 LOG.atWarn().addKeyValue("cause", problem).log("the first user is not stored yet");
-                CompletableFuture.delayedExecutor(RETRY_SECONDS, TimeUnit.SECONDS)
-                    .execute(() -> proposeUntilStored(user));
+                var _ = node.jobs().after("first-user", RETRY, () -> proposeUntilStored(user));
               }
             });
   }

@@ -7,6 +7,7 @@ import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
 import com.nimbusds.jose.util.JSONObjectUtils;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.tls.TlsFailures;
 import io.floe.api.tls.TlsFiles;
 import io.floe.api.tls.TlsMaterial;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The public keys of the issuer of tokens, which a thread of its own fetches. While the issuer is
+/// The public keys of the issuer of tokens, which a background task fetches. While the issuer is
 /// down, the last keys stay in use.
 ///
 /// Thread-safety: any thread; only [#start] waits.
@@ -51,8 +52,8 @@ public final class IssuerKeys implements AutoCloseable {
   private final Semaphore wanted = new Semaphore(0);
   private final CountDownLatch firstAttempt = new CountDownLatch(1);
 
-  /// Virtual, so that an interrupt ends a read from a socket.
-  private final Thread fetcher = Thread.ofVirtual().name("floe-jwks").unstarted(this::run);
+  /// The task's virtual thread. Only an interrupt ends its request to an issuer that hangs.
+  private volatile @Nullable Thread fetcher;
 
   private volatile @Nullable JWKSet current;
   private volatile boolean isClosed;
@@ -62,9 +63,10 @@ public final class IssuerKeys implements AutoCloseable {
     this.settings = settings;
   }
 
-  static IssuerKeys start(SecuritySettings.OAuth settings) {
+  static IssuerKeys start(Jobs jobs, SecuritySettings.OAuth settings) {
     IssuerKeys keys = new IssuerKeys(settings);
-    keys.fetcher.start();
+    jobs.onClose(keys::close);
+    jobs.run("jwks").execute(keys::run);
     try {
       // Kafka's clients give up after one refusal, so the first of them should find the keys.
       var _ = keys.firstAttempt.await(FIRST_FETCH_WAIT.toMillis(), TimeUnit.MILLISECONDS);
@@ -98,6 +100,7 @@ public final class IssuerKeys implements AutoCloseable {
   }
 
   private void run() {
+    fetcher = Thread.currentThread();
     Duration pause = Collections.min(List.of(PAUSE, settings.refreshInterval()));
     try {
       while (!isClosed) {
@@ -199,6 +202,9 @@ public final class IssuerKeys implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    fetcher.interrupt();
+    Thread running = fetcher;
+    if (running != null) {
+      running.interrupt();
+    }
   }
 }

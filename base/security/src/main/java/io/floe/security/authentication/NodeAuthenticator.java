@@ -1,6 +1,7 @@
 package io.floe.security.authentication;
 
 import io.floe.api.Caller;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.limits.LimitRefusals;
 import io.floe.api.security.AuthenticationException;
 import io.floe.api.security.Authenticator;
@@ -33,14 +34,7 @@ public final class NodeAuthenticator implements Authenticator, AutoCloseable {
   private final @Nullable Tokens tokens;
 
   NodeAuthenticator(
-      SecuritySettings settings,
-      Supplier<SecurityState> state,
-      UnaryOperator<String> subjects,
-      InstantSource clock) {
-    this(settings, state, subjects, clock, LimitRefusals.LOG_ONLY);
-  }
-
-  NodeAuthenticator(
+      Jobs jobs,
       SecuritySettings settings,
       Supplier<SecurityState> state,
       UnaryOperator<String> subjects,
@@ -53,7 +47,7 @@ public final class NodeAuthenticator implements Authenticator, AutoCloseable {
     this.clock = clock;
     this.passwords = new Passwords(clock, refusals);
     this.pending = new PendingLogins(login.pendingMax(), login.pendingPerAddressMax(), refusals);
-    this.tokens = settings.oauth() == null ? null : new Tokens(settings.oauth());
+    this.tokens = settings.oauth() == null ? null : new Tokens(jobs, settings.oauth());
     List<String> names = new ArrayList<>(login.mechanisms());
     if (tokens != null) {
       names.add(OAUTHBEARER);
@@ -67,11 +61,12 @@ public final class NodeAuthenticator implements Authenticator, AutoCloseable {
   /// @param subjects maps a certificate's subject to a user name, or throws
   ///   `IllegalArgumentException`
   public static NodeAuthenticator start(
+      Jobs jobs,
       SecuritySettings settings,
       Supplier<SecurityState> state,
       UnaryOperator<String> subjects,
       LimitRefusals refusals) {
-    return new NodeAuthenticator(settings, state, subjects, InstantSource.system(), refusals);
+    return new NodeAuthenticator(jobs, settings, state, subjects, InstantSource.system(), refusals);
   }
 
   @Override

@@ -13,6 +13,7 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.JWTParser;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.security.AuthenticationException;
 import io.floe.security.settings.SecuritySettings;
 import java.text.ParseException;
@@ -50,7 +51,7 @@ final class Tokens implements AutoCloseable {
   private final Set<String> audiences;
   private final IssuerKeys keys;
 
-  Tokens(SecuritySettings.OAuth settings) {
+  Tokens(Jobs jobs, SecuritySettings.OAuth settings) {
     this.settings = settings;
     // The whole text counts too, because one audience may have a comma.
     this.audiences =
@@ -59,7 +60,7 @@ final class Tokens implements AutoCloseable {
                 Stream.of(settings.audience().split(",", -1)).map(String::strip))
             .filter(each -> !each.isEmpty())
             .collect(Collectors.toCollection(HashSet::new));
-    this.keys = IssuerKeys.start(settings);
+    this.keys = IssuerKeys.start(jobs, settings);
   }
 
   Verified verify(String token, Instant now) throws AuthenticationException {

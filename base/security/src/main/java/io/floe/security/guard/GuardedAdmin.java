@@ -28,6 +28,7 @@ import io.floe.api.admin.TopicSpec;
 import io.floe.api.admin.TrimResult;
 import io.floe.api.admin.UpgradeStatus;
 import io.floe.api.admin.VerificationReport;
+import io.floe.api.jobs.Jobs;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -62,10 +63,12 @@ import org.jspecify.annotations.Nullable;
 public final class GuardedAdmin implements Admin {
   private final Admin admin;
   private final Guard guard;
+  private final Jobs jobs;
 
-  public GuardedAdmin(Admin admin, Guard guard) {
+  public GuardedAdmin(Admin admin, Guard guard, Jobs jobs) {
     this.admin = admin;
     this.guard = guard;
+    this.jobs = jobs;
   }
 
   @Override
@@ -300,8 +303,7 @@ public final class GuardedAdmin implements Admin {
     if (guard.isExempt(caller) || guard.access().grants(caller, DESCRIBE, Resource.CLUSTER)) {
       return admin.replicas(caller, segments);
     }
-    return CompletableFuture.supplyAsync(
-            () -> visible(caller, segments), Thread::startVirtualThread)
+    return jobs.run("admin", () -> visible(caller, segments))
         .thenCompose(visible -> admin.replicas(caller, visible));
   }
 

@@ -64,7 +64,7 @@ public final class LoginGate implements AutoCloseable {
     TlsFiles files = settings.tls();
     ReloadingTls tls = null;
     if (files != null) {
-      tls = ReloadingTls.start(listener, files, settings.node().reloadInterval());
+      tls = ReloadingTls.start(node.jobs(), listener, files, settings.node().reloadInterval());
       node.metrics().register(tls);
     }
     boolean hasLogin = settings.authentication() != ListenerSecurity.Method.NONE;

@@ -1,5 +1,6 @@
 package io.floe.security.tls;
 
+import io.floe.api.jobs.Jobs;
 import io.floe.api.tls.Pem;
 import io.floe.api.tls.TlsFailures;
 import io.floe.api.tls.TlsFileException;
@@ -26,8 +27,9 @@ public final class NodeCertificates {
   /// Loads the files and follows them.
   ///
   /// @param label for the log and the metrics
-  public static ReloadingTls watch(String label, SecuritySettings settings) {
+  public static ReloadingTls watch(Jobs jobs, String label, SecuritySettings settings) {
     return ReloadingTls.start(
+        jobs,
         label,
         Objects.requireNonNull(settings.cluster()),
         settings.reloadInterval(),

@@ -1,5 +1,8 @@
 package io.floe.security.tls;
 
+import io.floe.api.jobs.Job;
+import io.floe.api.jobs.Jobs;
+import io.floe.api.jobs.Pace;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -7,8 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,14 +20,14 @@ import org.slf4j.LoggerFactory;
 /// A task that fails is tried again at each check, since a certificate can become valid with time.
 /// Its failure is logged once.
 ///
-/// Thread-safety: [#close] on any thread. The task runs on the reloader's own.
+/// Thread-safety: [#close] on any thread. The task runs in a job.
 public final class Reloader implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Reloader.class);
   private static final int BYTES_MAX = 4 << 20;
 
   private final String what;
   private final List<Path> files;
-  private final CountDownLatch closed = new CountDownLatch(1);
+  private volatile @Nullable Job job;
   private List<ByteBuffer> loaded;
   private @Nullable String lastFailure;
 
@@ -42,18 +43,8 @@ public final class Reloader implements AutoCloseable {
   /// Starts the checks.
   ///
   /// @param load throws `IllegalArgumentException` for invalid files, and then changes nothing
-  public void start(Duration interval, Runnable load) {
-    Thread.ofPlatform().daemon().name("floe-reload").start(() -> run(interval, load));
-  }
-
-  private void run(Duration interval, Runnable load) {
-    try {
-      while (!closed.await(interval.toMillis(), TimeUnit.MILLISECONDS)) {
-        check(load);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+  public void start(Jobs jobs, Duration interval, Runnable load) {
+    job = jobs.repeat("reload", Pace.every(interval).delayed(), () -> check(load));
   }
 
   void check(Runnable load) {
@@ -90,6 +81,9 @@ public final class Reloader implements AutoCloseable {
 
   @Override
   public void close() {
-    closed.countDown();
+    Job started = job;
+    if (started != null) {
+      started.close();
+    }
   }
 }

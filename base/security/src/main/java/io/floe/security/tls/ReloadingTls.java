@@ -1,5 +1,6 @@
 package io.floe.security.tls;
 
+import io.floe.api.jobs.Jobs;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
@@ -39,17 +40,26 @@ public final class ReloadingTls implements MetricSource, AutoCloseable {
   /// Loads the files, and starts to watch them. Errors: [TlsFileException].
   ///
   /// @param label of the listener, for the log and the metrics
-  public static ReloadingTls start(String label, TlsFiles files, Duration interval) {
-    return start(label, files, interval, TlsMaterial::load);
+  public static ReloadingTls start(Jobs jobs, String label, TlsFiles files, Duration interval) {
+    return start(jobs, label, files, interval, TlsMaterial::load);
   }
 
-  /// As [#start(String, TlsFiles, Duration)], with a loader that may refuse more.
-  public static ReloadingTls start(
-      String label, TlsFiles files, Duration interval, Function<TlsFiles, TlsMaterial> loader) {
+  /// For a listener that outlives its node, and therefore cannot use the node's jobs.
+  public static ReloadingTls start(String label, TlsFiles files, Duration interval) {
+    return start(new Jobs(Thread.ofVirtual().factory()), label, files, interval);
+  }
+
+  /// As [#start(Jobs, String, TlsFiles, Duration)], with a loader that may refuse more.
+  static ReloadingTls start(
+      Jobs jobs,
+      String label,
+      TlsFiles files,
+      Duration interval,
+      Function<TlsFiles, TlsMaterial> loader) {
     Reloader reloader = new Reloader("the TLS files of " + label, files.all());
     ReloadingTls tls = new ReloadingTls(label, reloader, loader.apply(files));
     tls.logWarnings();
-    reloader.start(interval, () -> tls.use(loader.apply(files)));
+    reloader.start(jobs, interval, () -> tls.use(loader.apply(files)));
     return tls;
   }
 

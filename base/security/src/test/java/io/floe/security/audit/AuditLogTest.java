@@ -3,6 +3,7 @@ package io.floe.security.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.Caller;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.metrics.Metric;
 import io.floe.model.NodeId;
 import io.floe.model.security.Resource;
@@ -36,6 +37,7 @@ class AuditLogTest {
   private static final int FILE_BYTES = 64 * 1024;
 
   @TempDir Path dataDir;
+  private final Jobs jobs = new Jobs(Thread::new);
   private Path changes;
   private Path access;
   private AuditLog log;
@@ -47,6 +49,7 @@ class AuditLogTest {
     access = changes.resolveSibling(AuditLog.ACCESS_FILE);
     log =
         AuditLog.start(
+            jobs,
             new NodeId(3),
             new AuditSettings(true, null, FILE_BYTES, 2, Duration.ofHours(1)),
             dataDir);
@@ -68,6 +71,7 @@ class AuditLogTest {
 
   @Test
   void aStopWritesEverythingToPrivateFiles() throws IOException {
+    assertThat(jobs.close(Duration.ofMinutes(1))).isEmpty(); // The node stops first.
     deleteTopic("orders");
     for (int i = 0; i < 3; i++) {
       audit.loginFailed(ALICE, "PLAIN", "wrong password");

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.floe.api.Caller;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.limits.LimitRefusals;
 import io.floe.api.security.AuthenticationException;
 import io.floe.api.security.Authenticator.PendingLogin;
@@ -37,6 +38,7 @@ final class NodeAuthenticatorTest {
 
   private NodeAuthenticator authenticator(String settings) {
     return new NodeAuthenticator(
+        new Jobs(Thread::new),
         SecuritySettings.of(
             ConfigFactory.parseString("floe.security.authentication {" + settings + "}")
                 .withFallback(ConfigFactory.defaultReference())),

@@ -28,6 +28,8 @@ import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import com.typesafe.config.ConfigFactory;
+import io.floe.api.jobs.Jobs;
+import io.floe.api.limits.LimitRefusals;
 import io.floe.api.security.AuthenticationException;
 import io.floe.api.security.Login;
 import io.floe.api.tls.TlsFiles;
@@ -37,14 +39,18 @@ import io.floe.security.settings.SecuritySettings;
 import io.floe.security.tls.TestCertificate;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -60,6 +66,8 @@ final class TokensTest {
 
   private final ECKey key = new ECKeyGenerator(Curve.P_256).keyID("one").generate();
 
+  private final Jobs jobs = new Jobs(Thread.ofVirtual().factory());
+
   TokensTest() throws Exception {}
 
   private static SecuritySettings settings(String url, String more) {
@@ -70,9 +78,14 @@ final class TokensTest {
             .withFallback(ConfigFactory.defaultReference()));
   }
 
-  private static NodeAuthenticator start(SecuritySettings settings) {
+  private NodeAuthenticator start(SecuritySettings settings) {
     return new NodeAuthenticator(
-        settings, () -> SecurityState.EMPTY, UnaryOperator.identity(), () -> NOW);
+        jobs,
+        settings,
+        () -> SecurityState.EMPTY,
+        UnaryOperator.identity(),
+        () -> NOW,
+        LimitRefusals.LOG_ONLY);
   }
 
   private NodeAuthenticator trusting(String more, JWK... keys) throws Exception {
@@ -342,6 +355,19 @@ final class TokensTest {
       Path foreign = file(directory, TestCertificate.root("other").pem());
       assertThatThrownBy(() -> IssuerKeys.check(issuer.settings(foreign, "1h").oauth()))
           .hasMessageContaining("is not from a trusted CA");
+    }
+  }
+
+  @Test
+  void anIssuerThatHangsDoesNotDelayTheStopOfANode() throws Exception {
+    try (ServerSocket issuer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      SecuritySettings settings = settings("https://127.0.0.1:" + issuer.getLocalPort(), "");
+      var logins = CompletableFuture.supplyAsync(() -> start(settings));
+      try (Socket _ = issuer.accept()) {
+        // Less than the timeout of the request.
+        assertThat(jobs.close(Duration.ofSeconds(8))).isEmpty();
+      }
+      logins.join().close();
     }
   }
 

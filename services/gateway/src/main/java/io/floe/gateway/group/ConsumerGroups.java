@@ -231,7 +231,7 @@ public final class ConsumerGroups implements AutoCloseable {
     node.transactions().provideOffsets(groups.transactional);
     GroupMetrics metrics = new GroupMetrics(groups.groups.admin().listings(), groups.metrics);
     node.metrics().register(metrics);
-    node.metrics().refreshInBackground("group-lag", metrics::refresh);
+    node.metrics().refreshWith(node.jobs(), "group-lag", metrics::refresh);
     node.log().onMetadataChange(groups::followSoon);
     groups.followSoon();
     return groups;

@@ -92,7 +92,9 @@ public final class NativeServer implements AutoCloseable {
     ReloadingTls memberTls;
     try {
       memberTls =
-          shared.cluster() == null ? null : NodeCertificates.watch("native-members", shared);
+          shared.cluster() == null
+              ? null
+              : NodeCertificates.watch(node.jobs(), "native-members", shared);
     } catch (RuntimeException e) {
       gate.close();
       throw e;

@@ -64,6 +64,7 @@ public enum ClusterFault {
   READ_BELOW_THE_LOG_START,
   LAGGARD,
   NODE_DRAINED,
+  HANDED_OVER,
   PARTITION_REASSIGNED,
   WRITER_FENCED,
   WRITER_RESIGNED,
@@ -119,6 +120,7 @@ public enum ClusterFault {
         .filter(
             fault -> special == ClusterSimulation.Special.WRITTEN || fault != ACKED_LOST_BY_A_COPY)
         .filter(fault -> special == ClusterSimulation.Special.DRAINS || fault != NODE_DRAINED)
+        .filter(fault -> special == ClusterSimulation.Special.HANDOVERS || fault != HANDED_OVER)
         .filter(
             fault ->
                 special == ClusterSimulation.Special.ASSIGNMENTS || fault != PARTITION_REASSIGNED)

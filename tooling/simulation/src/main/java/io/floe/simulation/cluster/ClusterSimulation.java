@@ -63,6 +63,7 @@ public final class ClusterSimulation {
   /// How rare faults are in this run: some clusters get work done, others hardly.
   final int mildness;
 
+  final ControlledStops stops;
   final FaultInjector faults;
   final ClusterConvergence convergence;
 
@@ -141,6 +142,8 @@ public final class ClusterSimulation {
     HARD_SEALS,
     /// Nodes get crash signals for peers that have ended, and false ones for peers that are alive.
     CRASH_SIGNALS,
+    /// Nodes hand their partitions over and stop. See [ControlledStops].
+    HANDOVERS,
     /// Transactional clients and committed readers run, and records are deleted as with [#TRIMS].
     /// See [ClusterTransactions].
     TRANSACTIONS
@@ -202,6 +205,7 @@ public final class ClusterSimulation {
     if (isMild) {
       nodes.forEach(node -> node.store().mildness = mildness / 2);
     }
+    stops = new ControlledStops(this);
     faults = new FaultInjector(this);
     convergence = new ClusterConvergence(this);
   }
@@ -259,6 +263,10 @@ public final class ClusterSimulation {
   public Report finish() {
     faults.heal();
     convergence.settle();
+    if (plan.special() == Special.HANDOVERS) {
+      stops.stopWithoutFaults();
+      convergence.settle();
+    }
     partitions().forEach(history::checkLog);
     for (Map.Entry<PartitionId, PartitionRecord> each : partitions().entrySet()) {
       history.checkCopies(each.getKey(), each.getValue(), nodes);

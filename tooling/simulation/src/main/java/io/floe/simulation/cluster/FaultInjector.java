@@ -115,6 +115,9 @@ final class FaultInjector {
         crashSignals.reject(anyone());
       }
     }
+    if (plan.special() == ClusterSimulation.Special.HANDOVERS && world.strikes(80)) {
+      cluster.stops.begin(anyone());
+    }
     if (plan.special() == ClusterSimulation.Special.DRAINS && world.strikes(150)) {
       drainAnother();
     }

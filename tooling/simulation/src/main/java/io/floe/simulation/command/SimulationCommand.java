@@ -61,6 +61,7 @@ public final class SimulationCommand {
       "usage: [--raft | --cluster] --seed N | --seeds A..B [--steps N] [--crash-at N] [--bug NAME]"
           + " [--trace FILE] [--quiet]"
           + " [--trims | --forced-seals | --written | --uninformed-writers | --drains"
+          + " | --handovers"
           + " | --single-replica | --assignments | --moving-producers | --hard-seals"
           + " | --crash-signals | --transactions]"
           + " [--compaction]\n       "
@@ -170,6 +171,10 @@ public final class SimulationCommand {
       }
       if (option.equals("--uninformed-writers")) {
         beSpecial(ClusterSimulation.Special.UNINFORMED_WRITERS);
+        continue;
+      }
+      if (option.equals("--handovers")) {
+        beSpecial(ClusterSimulation.Special.HANDOVERS);
         continue;
       }
       if (option.equals("--drains")) {
@@ -376,6 +381,7 @@ public final class SimulationCommand {
       case SINGLE_REPLICA -> "--cluster --single-replica ";
       case WRITTEN -> "--cluster --written ";
       case UNINFORMED_WRITERS -> "--cluster --uninformed-writers ";
+      case HANDOVERS -> "--cluster --handovers ";
       case DRAINS -> "--cluster --drains ";
       case ASSIGNMENTS -> "--cluster --assignments ";
       case HARD_SEALS -> "--cluster --hard-seals ";

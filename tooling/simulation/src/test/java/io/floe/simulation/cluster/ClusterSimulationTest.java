@@ -76,6 +76,22 @@ class ClusterSimulationTest {
     assertThat(faults.get(ClusterFault.FALSE_CRASH_SIGNAL)).isGreaterThan(SPECIAL_SEEDS);
   }
 
+  @Test
+  void aStoppingNodeHandsItsPartitionsOverAndLosesNothing() {
+    long handovers = 0;
+    for (long seed = 1; seed <= SPECIAL_SEEDS; seed++) {
+      ClusterSimulation.Plan plan =
+          new ClusterSimulation.Plan(seed, STEPS, null, ClusterSimulation.Special.HANDOVERS);
+      try {
+        handovers += ClusterSimulation.run(plan, null).faults().get(ClusterFault.HANDED_OVER);
+      } catch (BrokenInvariant broken) {
+        throw new AssertionError(plan.toString(), broken);
+      }
+    }
+    // Each run ends with one that has no faults.
+    assertThat(handovers).isGreaterThan(5L * SPECIAL_SEEDS / 4);
+  }
+
   /// Records leave the front of the logs meanwhile: by users, and as retention does.
   @Test
   void keepsEveryPromiseWhileOldRecordsGo() {

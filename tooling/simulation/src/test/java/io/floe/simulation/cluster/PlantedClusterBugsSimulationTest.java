@@ -37,6 +37,7 @@ class PlantedClusterBugsSimulationTest {
       // The counterexample that TLC found needs replicas that hear late of a roll to others.
       case LEADERSHIP_NOT_CHECKED, ASKED_WHILE_PROPOSED ->
           ClusterSimulation.Special.UNINFORMED_WRITERS;
+      case HANDOVER_NOT_REPEATED_AFTER_A_ROLL -> ClusterSimulation.Special.HANDOVERS;
       case UNSYNCED_NOT_IN_DOUBT -> ClusterSimulation.Special.WRITTEN;
       case WRITER_NOT_STOPPED_BY_A_FENCE,
           DOWN_REPLICA_COUNTED_AS_LOST,
@@ -128,6 +129,7 @@ class PlantedClusterBugsSimulationTest {
       // The second writer of a segment starts at its base offset again.
       case INCARNATION_REUSED -> List.of("I1", "I2", "I4", "I5");
       case OFFSET_REASSIGNED_AFTER_FAILURE -> List.of("I1");
+      case HANDOVER_NOT_REPEATED_AFTER_A_ROLL -> List.of("handover");
       case PRODUCER_STATE_MISSING -> List.of("I18");
       // What one copy holds under a wrong digest no other one takes: a seal may never end.
       case DIGEST_NOT_CHECKED -> List.of("I1", "I6", "I9", "liveness");

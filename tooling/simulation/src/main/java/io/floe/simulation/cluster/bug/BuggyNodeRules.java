@@ -5,6 +5,7 @@ import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.SealTrigger;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.ProcessIncarnation;
+import io.floe.model.SegmentId;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.simulation.cluster.host.SimulatedHost;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,12 @@ public final class BuggyNodeRules extends NodeRules {
   @Override
   protected boolean isConnected(boolean isOpen, boolean wasLost) {
     return isOpen && !(wasLost && bug == ClusterBug.LOST_SESSION_NEVER_RESTORED);
+  }
+
+  @Override
+  protected boolean requestsMoveAgain(SegmentId requested, SegmentId open) {
+    return bug != ClusterBug.HANDOVER_NOT_REPEATED_AFTER_A_ROLL
+        && super.requestsMoveAgain(requested, open);
   }
 
   @Override

@@ -55,6 +55,9 @@ public enum ClusterBug {
   /// The seal coordinator waits for its periodic plan after a liveness change.
   NO_PLAN_AFTER_A_LIVENESS_CHANGE,
 
+  /// A stopping node requests each move only once, although the writer has rolled since.
+  HANDOVER_NOT_REPEATED_AFTER_A_ROLL,
+
   /// A sealer accepts fewer complete replicas than the ack quorum although none is damaged.
   BELOW_QUORUM_WITHOUT_DAMAGE,
 

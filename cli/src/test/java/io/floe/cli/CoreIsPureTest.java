@@ -1,4 +1,4 @@
-package io.floe.consensus;
+package io.floe.cli;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -8,22 +8,26 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-class CoreIsPureTest {
-  private static final JavaClasses CONSENSUS =
+/// In this module, because it is the only one that has all cores.
+final class CoreIsPureTest {
+  private static final String[] PURE = {
+    "io.floe.consensus..", "io.floe.model.share..", "io.floe.mirror.core.."
+  };
+
+  private static final JavaClasses CORES =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
-          .importPackages("io.floe.consensus", "io.floe.model");
+          .importPackages("io.floe.consensus", "io.floe.model", "io.floe.mirror.core");
 
   @Test
   void coresKnowNoActorsFilesClocksThreadsDrawsOrLogs() {
     noClasses()
         .that()
-        .resideInAPackage("io.floe.consensus..")
+        .resideInAnyPackage(PURE)
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(
             "org.apache.pekko..",
-            "java.io..",
             "java.nio.file..",
             "java.nio.channels..",
             "java.net..",
@@ -44,7 +48,20 @@ class CoreIsPureTest {
         .callMethod(Math.class, "random")
         .orShould()
         .callMethod(java.util.UUID.class, "randomUUID")
-        .check(CONSENSUS);
+        .check(CORES);
+  }
+
+  @Test
+  void coresDoNoInputOrOutput() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(PURE)
+        .and()
+        .doNotHaveSimpleName("LegacyMessages") // decompresses bytes in memory through a stream
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("java.io..")
+        .check(CORES);
   }
 
   @Test
@@ -60,6 +77,6 @@ class CoreIsPureTest {
             "org.pcollections..",
             "io.floe.model..",
             "io.floe.consensus..")
-        .check(CONSENSUS);
+        .check(CORES);
   }
 }

@@ -1,6 +1,4 @@
-package io.floe.actors.node;
-
-import java.util.concurrent.TimeUnit;
+package io.floe.consensus.node;
 
 /// Decides when a stopping node may close its listeners after it has handed over its partitions.
 ///
@@ -10,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 ///
 /// Units: nanoseconds of a monotonic clock. Thread-safety: none.
 final class HandOverProgress {
-  static final long REDIRECT_NANOS = TimeUnit.SECONDS.toNanos(1);
+  static final long REDIRECT_NANOS = 1_000_000_000;
 
   private final long deadlineNanos;
   private final long refusedBefore;

@@ -1,6 +1,6 @@
-package io.floe.actors.node;
+package io.floe.consensus.node;
 
-import static io.floe.actors.node.HandOverProgress.REDIRECT_NANOS;
+import static io.floe.consensus.node.HandOverProgress.REDIRECT_NANOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
