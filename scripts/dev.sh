@@ -19,10 +19,10 @@ Tasks for contributors; each prints the command that it runs.
   bugs [NAME...]          plant each bug of tooling/checks/planted-bugs, and check that a test fails
   console                 type-check, lint and unit-test the web console (needs Node.js 20)
   sim [--raft|--cluster] --seed N
-                          the seeded simulation of a partition, of the metadata group (--raft) or of
-                          the data plane of a cluster (--cluster):
+                          the seeded simulation of the metadata group (--raft) or of the data plane
+                          of a cluster (--cluster, the default):
                           one run with its story; --seeds A..B counts; --bug NAME plants a bug;
-                          --trace FILE (with --raft, --cluster) writes what was done;
+                          --trace FILE writes what was done;
                           --cluster --transactions adds transactions, and --compaction a compacted topic
   sim --share --seed N    the simulation of a share partition; also --seeds A..B and --bug NAME
   sim --mirror --seed N   the simulation of a mirrored partition; also --seeds A..B and --bug NAME

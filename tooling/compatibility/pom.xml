@@ -48,6 +48,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
+            <junit.jupiter.testclass.order.default>org.junit.jupiter.api.ClassOrderer$OrderAnnotation</junit.jupiter.testclass.order.default>
             <!-- OutsideBuild runs Maven as this build does. -->
             <floe.maven.home>${maven.home}</floe.maven.home>
             <floe.maven.settings>${session.request.userSettingsFile.absolutePath}</floe.maven.settings>

@@ -77,7 +77,7 @@ final class SegmentDeleter {
     try {
       SegmentTail tail = held.tail(id);
       if (tail != null) {
-        tail.abandon();
+        tail.lifecycle().abandon();
       }
       removeFiles(segment);
     } finally {

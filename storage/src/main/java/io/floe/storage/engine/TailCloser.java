@@ -23,7 +23,7 @@ final class TailCloser {
   /// Ends a tail's appends and starts its last flush, so that the flushes of many tails overlap.
   /// [#finish] must follow.
   CompletableFuture<Void> begin(SegmentTail tail) throws StoreException {
-    tail.close();
+    tail.lifecycle().close();
     return appends.flush(tail).thenCompose(_ -> appends.forget(tail));
   }
 
@@ -35,7 +35,7 @@ final class TailCloser {
   /// Drops what the data file lacks, and blocks until nothing writes that file any more. Recovery
   /// must no longer need those bytes: the segment is released, or a copy has replaced it.
   void discard(SegmentTail tail) throws StoreException {
-    tail.abandon();
+    tail.lifecycle().abandon();
     Disk.awaitValue(appends.forget(tail));
     table.remove(tail.spec().id());
   }

@@ -65,7 +65,7 @@ public final class DataFileOpener implements DataFiles, MaintenanceThread.Duty {
     closeQueued();
     Request request;
     while (withoutFiles.size() < batchMax && (request = toOpen.poll()) != null) {
-      if (request.tail.hasFiles()) {
+      if (request.tail.lifecycle().hasFiles()) {
         openNow(request);
       } else {
         withoutFiles.add(request);

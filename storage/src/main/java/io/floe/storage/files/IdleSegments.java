@@ -64,7 +64,7 @@ public final class IdleSegments implements MaintenanceThread.Duty {
     if (now - lastCoolNanos > idleNanos / 4) {
       lastCoolNanos = now;
       for (SegmentTail tail : tails) {
-        if (tail.coolIfUnusedSince(now - idleNanos)) {
+        if (tail.lifecycle().coolIfUnusedSince(now - idleNanos)) {
           appends.closeFile(tail);
         }
       }
@@ -121,10 +121,10 @@ public final class IdleSegments implements MaintenanceThread.Duty {
     if (result < 0) {
       throw Disk.failed("read", read.file.path(), result);
     }
-    if (read.tail.isEndUnverified()) {
+    if (read.tail.lifecycle().isEndUnverified()) {
       verifyEnd(read.tail, read.file);
     }
-    if (!read.tail.wake(read.block)) {
+    if (!read.tail.lifecycle().wake(read.block)) {
       throw new StoreException(
           StoreException.Category.DAMAGED,
           read.file.path() + " at position " + read.position + " is not what was written");
@@ -164,6 +164,6 @@ public final class IdleSegments implements MaintenanceThread.Duty {
       }
       maxTimestamp = Math.max(last.maxTimestampBefore(), scan.maxTimestamp());
     }
-    tail.endVerified(maxTimestamp);
+    tail.lifecycle().endVerified(maxTimestamp);
   }
 }

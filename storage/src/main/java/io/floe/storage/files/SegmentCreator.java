@@ -82,7 +82,7 @@ public final class SegmentCreator {
     }
     for (SegmentTail tail : tails) {
       if (!shortages.containsKey(tail)) {
-        tail.filesCreated();
+        tail.lifecycle().filesCreated();
         table.remove(tail.spec().id());
       }
     }
@@ -93,7 +93,7 @@ public final class SegmentCreator {
   /// segment.
   private void createDataFile(SegmentTail tail, Set<Path> directories) throws StoreException {
     Path log = layout.log(tail.spec().id());
-    if (tail.isHot() && pool.moveOldestTo(log)) {
+    if (tail.lifecycle().isHot() && pool.moveOldestTo(log)) {
       directories.add(layout.pool());
     } else {
       disk.io().close(disk.openBlocks(log, StorageIo.Mode.CREATE));

@@ -131,7 +131,7 @@ public final class SegmentPreparer implements MaintenanceThread.Duty {
   }
 
   private void begin(SegmentTail tail, List<SegmentTail> fresh, List<SegmentTail> cold) {
-    switch (tail.beginPreparation()) {
+    switch (tail.lifecycle().beginPreparation()) {
       case NEW -> fresh.add(tail);
       case COLD -> cold.add(tail);
       case WARM, CLOSED -> withoutSpace.remove(tail);
@@ -201,18 +201,18 @@ public final class SegmentPreparer implements MaintenanceThread.Duty {
       if (withoutSpace.remove(tail)) {
         LOG.atInfo().addKeyValue("segment", tail.spec().id()).log("disk space is available again");
       }
-      tail.prepared();
+      tail.lifecycle().prepared();
       storeThread.execute(tail::notifySpace);
       return;
     }
     // Pooled files are deleted to make space. A segment that already waits is retried anyway.
     if (parts.pool.freeOldest() && !withoutSpace.contains(tail)) {
-      tail.notPrepared(false);
+      tail.lifecycle().notPrepared(false);
       prepare(tail);
       return;
     }
     shortage = problem.getMessage();
-    tail.notPrepared(true);
+    tail.lifecycle().notPrepared(true);
     if (withoutSpace.add(tail)) {
       LOG.atWarn()
           .addKeyValue("segment", tail.spec().id())

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.util.List;
 
 /// A part of a file in memory, moved forward by whoever reads it in order.
@@ -19,6 +20,19 @@ public final class ByteWindow {
   public interface Source {
     /// Reads from a block boundary until the target is full or the file ends; returns how many.
     long read(long position, MemorySegment target) throws IOException, StoreException;
+
+    /// Reads through the page cache.
+    static Source of(FileChannel channel) {
+      return (position, target) -> {
+        ByteBuffer bytes = target.asByteBuffer();
+        while (bytes.hasRemaining()) {
+          if (channel.read(bytes, position + bytes.position()) < 0) {
+            break;
+          }
+        }
+        return bytes.position();
+      };
+    }
   }
 
   /// Bytes that are known better than the file knows them: an image from the tail journal.

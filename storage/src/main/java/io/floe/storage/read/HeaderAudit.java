@@ -114,8 +114,7 @@ final class HeaderAudit {
       throws IOException, StoreException {
     long offset = fromOffset;
     while (offset < endOffset) {
-      try (LogSlice slice =
-          SegmentReader.read(segment, view, index, offset, endOffset, READ_BYTES)) {
+      try (LogSlice slice = BatchReads.read(segment, view, index, offset, endOffset, READ_BYTES)) {
         ByteBuffer batches = slice.asBuffer();
         for (int at = batches.position();
             at < batches.limit();

@@ -118,7 +118,7 @@ final class TimestampLookup {
         walk.step();
       }
     } catch (StoreException e) {
-      throw SegmentReader.withResumeOffset(e, view, index, walk.offset());
+      throw BatchReads.withResumeOffset(e, view, index, walk.offset());
     }
     return search.isFound() ? new Found(search.offset(), search.timestamp()) : null;
   }
@@ -127,7 +127,7 @@ final class TimestampLookup {
       throws IOException, StoreException {
     long to = walk.position() + walk.sizeBytes();
     try (LogSlice slice =
-        SegmentReader.slice(segment, walk.position(), walk.offset(), to, walk.nextOffset())) {
+        BatchReads.slice(segment, walk.position(), walk.offset(), to, walk.nextOffset())) {
       ByteBuffer batch = slice.asBuffer();
       search.search(batch, batch.position());
     } catch (CodecUnavailableException e) {
@@ -138,7 +138,7 @@ final class TimestampLookup {
   private void refuseDamaged(long offset) throws StoreException {
     for (OffsetRange range : view.damaged()) {
       if (range.contains(offset)) {
-        throw SegmentReader.damaged(segment, range);
+        throw BatchReads.damaged(segment, range);
       }
     }
   }

@@ -118,7 +118,7 @@ public final class Fencing {
       for (int i = 0; i < requests.size(); i++) {
         SegmentTail tail = held.tail(requests.get(i).spec().id());
         if (refusals.get(i) == null && tail != null) {
-          tail.awaitDurable();
+          tail.lifecycle().awaitDurable();
           syncs.add(tail.settle());
         }
       }

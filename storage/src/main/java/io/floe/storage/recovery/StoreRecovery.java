@@ -6,6 +6,7 @@ import io.floe.storage.RecoveredSegment;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
 import io.floe.storage.files.MaintenanceThread;
+import io.floe.storage.format.BareDataFile;
 import io.floe.storage.format.ChecksummedFile;
 import io.floe.storage.format.SegmentDescriptor;
 import io.floe.storage.format.SegmentFooter;
@@ -13,7 +14,6 @@ import io.floe.storage.format.StoreCheckpoint;
 import io.floe.storage.format.StoreLayout;
 import io.floe.storage.format.StoreMarks;
 import io.floe.storage.format.TailJournalReader;
-import io.floe.storage.inspect.SegmentInspection;
 import io.floe.storage.io.AlignedMemory;
 import io.floe.storage.io.FileNames;
 import io.floe.storage.io.StorageFile;
@@ -275,7 +275,7 @@ public final class StoreRecovery {
 
   private static boolean mayHoldRecords(Path log) throws IOException {
     try {
-      return SegmentInspection.beginsWithBatch(log);
+      return BareDataFile.beginsWithBatch(log);
     } catch (IOException e) {
       if (!FileNames.isDiskError(e)) {
         throw e;

@@ -66,7 +66,7 @@ final class DeferredSync {
   /// Everything written before [#beginSync] is synced.
   void endSync() {
     if (hasUnsynced()) {
-      unsynced.forEach(SegmentTail::journalSynced);
+      unsynced.forEach(tail -> tail.committer.journalSynced());
       unsynced.clear();
     }
     covered.forEach(each -> each.complete(null));

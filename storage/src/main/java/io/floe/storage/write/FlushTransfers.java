@@ -136,7 +136,7 @@ final class FlushTransfers {
       return false;
     }
     MemorySegment blocks = MemorySegment.ofBuffer(buffer.clear()).asSlice(0, sizeBytes);
-    flush.tail.copyTo(buffer, from, to);
+    flush.tail.committer.copyTo(buffer, from, to);
     blocks.asSlice(to - from).fill((byte) 0);
     flush.submittedPosition = to;
     flush.writesInFlight++;

@@ -239,9 +239,9 @@ final class GroupCommit {
     while (!isFull
         && records.position() < FRAME_BYTES
         && (tail = dirty.peek()) != null
-        && !tail.isInGroup()) {
+        && !tail.committer.isInGroup()) {
       long leftBytes = Math.max(0, roomBytes - records.position());
-      int sizeBytes = tail.beginGroup(journal.generation(), leftBytes);
+      int sizeBytes = tail.committer.beginGroup(journal.generation(), leftBytes);
       if (sizeBytes > leftBytes) {
         isFull = true;
         return;
@@ -249,8 +249,8 @@ final class GroupCommit {
       dirty.poll();
       if (sizeBytes > 0) {
         records = journal.room(sizeBytes);
-        tail.putRecords(records, isWriteAhead);
-        isGroupSynced |= !tail.mayBeSyncedLater(journal.generation());
+        tail.committer.putRecords(records, isWriteAhead);
+        isGroupSynced |= !tail.committer.mayBeSyncedLater(journal.generation());
         group.add(tail);
       }
     }
@@ -311,7 +311,7 @@ final class GroupCommit {
     long committedBefore = backlog.committedBytes();
     long now = System.nanoTime();
     for (SegmentTail tail : group) {
-      tail.endGroup(journal.generation(), isSynced, now);
+      tail.committer.endGroup(journal.generation(), isSynced, now);
       writeBack.committed(tail, now);
     }
     // Bytes that bypass the journal are no reason to wait for a fuller frame.

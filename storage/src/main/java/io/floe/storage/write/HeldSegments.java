@@ -97,7 +97,7 @@ public final class HeldSegments {
       return false;
     }
     tails.put(id, tail);
-    unsealed.put(id, tail);
+    unsealed.put(id, tail.committer);
     stored.put(id, tail.stored());
     return true;
   }
@@ -126,7 +126,7 @@ public final class HeldSegments {
     if (open == null && found != null) {
       open = resume.from(found);
       tails.put(id, open);
-      unsealed.put(id, open);
+      unsealed.put(id, open.committer);
       recovered.remove(id);
     }
     return open;

@@ -99,17 +99,17 @@ final class WriteBack {
 
   /// A commit group has ended with records of the segment.
   void committed(SegmentTail tail, long nowNanos) {
-    if (tail.isDirty()) {
+    if (tail.committer.isDirty()) {
       dirty.add(tail, nowNanos);
     }
     queueIfWanted(tail);
   }
 
   private void queueIfWanted(SegmentTail tail) {
-    if (tail.wantsBypass()) {
+    if (tail.committer.wantsBypass()) {
       toBypass.add(tail);
     }
-    if (tail.journaledBytes() >= SEGMENT_BYTES_MAX
+    if (tail.committer.journaledBytes() >= SEGMENT_BYTES_MAX
         || (!waiters.isEmpty() && waiters.containsKey(tail))) {
       toWriteBack.add(tail);
     }
@@ -209,7 +209,7 @@ final class WriteBack {
       return;
     }
     boolean mustSync = isDraining || waiters.containsKey(tail);
-    Flush flush = tail.beginBypass(journal.generation(), mustSync);
+    Flush flush = tail.committer.beginBypass(journal.generation(), mustSync);
     if (flush != null) {
       run(flush);
     }
@@ -224,8 +224,8 @@ final class WriteBack {
       if (unsynced.remove(tail) != null) {
         flushAgain(tail);
       }
-    } else if (tail.isDirty()) {
-      run(tail.beginWriteBack());
+    } else if (tail.committer.isDirty()) {
+      run(tail.committer.beginWriteBack());
     } else {
       becameClean(tail);
     }
@@ -325,9 +325,9 @@ final class WriteBack {
     while ((flush = flushes.pollDone()) != null) {
       SegmentTail tail = flush.tail;
       count(flush, -1);
-      tail.endFlush(flush);
+      tail.committer.endFlush(flush);
       flush.waiters.forEach(each -> each.complete(null));
-      if (!tail.isDirty()) {
+      if (!tail.committer.isDirty()) {
         becameClean(tail);
       }
       queueIfWanted(tail);
@@ -350,7 +350,7 @@ final class WriteBack {
       toBypass.remove(tail);
       toWriteBack.remove(tail);
       flushes.closeFile(tail);
-      tail.discard();
+      tail.committer.discard();
       backlog.notifyIfShrunk();
       Objects.requireNonNull(leaving.remove(tail)).complete(null);
     }

@@ -23,6 +23,7 @@ import io.floe.storage.StoreTuning;
 import io.floe.storage.TestLog;
 import io.floe.storage.TestLogging;
 import io.floe.storage.engine.SegmentStores;
+import io.floe.storage.format.BareDataFile;
 import io.floe.storage.format.StoreLayout;
 import io.floe.storage.inspect.SegmentInspection;
 import io.floe.storage.io.StorageIo;
@@ -169,7 +170,7 @@ class RewrittenSegmentTest {
       checkReads(store);
     }
     setSecondEpoch(7);
-    assertThatThrownBy(() -> SegmentInspection.rebuild(ID, layout().log(ID), 100))
+    assertThatThrownBy(() -> BareDataFile.rebuildFooter(ID, layout().log(ID), 100))
         .hasMessageContaining("EPOCH");
   }
 

@@ -12,6 +12,7 @@ import io.floe.storage.TestLogging;
 import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.storage.write.SegmentTail;
+import io.floe.storage.write.TailLifecycle;
 import io.floe.testsupport.Waits;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -82,7 +83,8 @@ class IdleSegmentsTest {
       long made = System.nanoTime();
       long deadlineNanos = made + 20_000_000_000L;
       for (TestLog log : logs) {
-        Waits.eventually(() -> ((SegmentTail) log.segment()).state() == SegmentTail.State.COLD);
+        Waits.eventually(
+            () -> ((SegmentTail) log.segment()).lifecycle().state() == TailLifecycle.State.COLD);
       }
       while (openFiles() >= filesBefore + 20 && System.nanoTime() < deadlineNanos) {
         Thread.sleep(20);
@@ -119,7 +121,8 @@ class IdleSegmentsTest {
         logs.getLast().append(TestLog.batch(id, id, 1));
       }
       for (TestLog log : logs) {
-        Waits.eventually(() -> ((SegmentTail) log.segment()).state() == SegmentTail.State.COLD);
+        Waits.eventually(
+            () -> ((SegmentTail) log.segment()).lifecycle().state() == TailLifecycle.State.COLD);
       }
       logs.forEach(log -> log.segment().reserve(100));
       for (TestLog log : logs) {

@@ -137,9 +137,9 @@ class OpenSegmentTest {
     }
   }
 
-  private static void awaitState(TestLog log, SegmentTail.State state) throws Exception {
+  private static void awaitState(TestLog log, TailLifecycle.State state) throws Exception {
     long deadlineNanos = System.nanoTime() + 20_000_000_000L;
-    while (((SegmentTail) log.segment()).state() != state) {
+    while (((SegmentTail) log.segment()).lifecycle().state() != state) {
       assertThat(System.nanoTime()).as("time is up").isLessThan(deadlineNanos);
       Thread.sleep(5);
     }
@@ -156,12 +156,13 @@ class OpenSegmentTest {
       other.append(TestLog.batch(10, 1, 1));
       other.awaitDurable();
       // The maintenance thread has been by, and passed it over.
-      awaitState(other, SegmentTail.State.COLD);
+      awaitState(other, TailLifecycle.State.COLD);
       Thread.sleep(50);
       store.delete(new io.floe.model.SegmentId(99)).toCompletableFuture().join();
-      assertThat(((SegmentTail) log.segment()).state()).isEqualTo(SegmentTail.State.WARM);
+      assertThat(((SegmentTail) log.segment()).lifecycle().state())
+          .isEqualTo(TailLifecycle.State.WARM);
       log.segment().giveBack();
-      awaitState(log, SegmentTail.State.COLD);
+      awaitState(log, TailLifecycle.State.COLD);
     }
   }
 
@@ -171,7 +172,7 @@ class OpenSegmentTest {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       log.append(TestLog.batch(10, 1, 1));
       log.awaitDurable();
-      awaitState(log, SegmentTail.State.COLD);
+      awaitState(log, TailLifecycle.State.COLD);
       Path path = directory.resolve("store/segments/00/1.log");
       try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
         file.seek(30);
@@ -211,7 +212,7 @@ class OpenSegmentTest {
               .name("closer")
               .unstarted(
                   () -> {
-                    while (!tail.tryClose(true)) {
+                    while (!tail.lifecycle().tryClose(true)) {
                       Thread.onSpinWait();
                     }
                   });
@@ -260,7 +261,7 @@ class OpenSegmentTest {
       }
       log.awaitDurable();
       SegmentTail tail = (SegmentTail) log.segment();
-      awaitState(log, SegmentTail.State.COLD);
+      awaitState(log, TailLifecycle.State.COLD);
       assertThat(tail.index().size()).isBetween(2, 6);
       long end = log.segment().endOffset();
       for (int i = 0; i < batches; i++) {

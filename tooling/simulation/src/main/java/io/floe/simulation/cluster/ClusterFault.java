@@ -20,6 +20,7 @@ public enum ClusterFault {
   PROCESS_KILLED,
   POWER_LOST,
   POWER_LOST_EVERYWHERE,
+  CRASH_DURING_START,
   PROCESS_PAUSED,
   SYNC_ERROR,
   SLOW_DISK,
@@ -58,6 +59,7 @@ public enum ClusterFault {
   ROLL_REFUSED,
   ROLL_LEAVES_ONE_OUT,
   ROLL_RACED_A_SEAL,
+  APPEND_DURING_ROLL,
   TRIMMED,
   TRIMMED_TO_AN_EMPTY_SEGMENT,
   TRIM_REFUSED,
@@ -101,7 +103,11 @@ public enum ClusterFault {
   REQUEST_LATE,
   REPLY_LOST,
   PRODUCER_RESTARTED,
+  PRODUCER_FENCED,
   DUPLICATE_ANSWERED,
+
+  /// A batch without a producer id was acknowledged at a second offset.
+  RETRY_APPENDED_AGAIN,
 
   /// A duplicate of a batch that the writer does not remember one by one any more.
   ANSWERED_WITHOUT_OFFSET,
@@ -128,6 +134,10 @@ public enum ClusterFault {
             fault ->
                 special == ClusterSimulation.Special.CRASH_SIGNALS
                     || (fault != CRASH_SIGNAL && fault != FALSE_CRASH_SIGNAL))
+        .filter(
+            fault ->
+                special == ClusterSimulation.Special.MIXED_PRODUCERS
+                    || (fault != RETRY_APPENDED_AGAIN && fault != PRODUCER_FENCED))
         // It needs two crashes or a wipe and a crash, which are rare in these mild runs.
         .filter(
             fault -> special != ClusterSimulation.Special.HARD_SEALS || fault != SEAL_COUNTED_SHORT)

@@ -137,6 +137,9 @@ public final class ClusterSimulation {
     ASSIGNMENTS,
     /// Producers send their next batches to a new writer while earlier ones wait at the old one.
     MOVING_PRODUCERS,
+    /// Each partition has a producer whose batches outlive its restarts, and one without a producer
+    /// id, whose retries may be appended again.
+    MIXED_PRODUCERS,
     /// There are only three nodes, and seals start at the worst moments: while the writer is still
     /// writing, or when it goes down for a long time and a follower's replica is damaged.
     HARD_SEALS,
@@ -314,7 +317,9 @@ public final class ClusterSimulation {
     }
     if (transactions != null) {
       // Plain batches lie between the transactional ones.
-      producers.add(new ClusterProducer(world, nodes, new PartitionId(TOPIC, 0), 1, false));
+      producers.add(
+          new ClusterProducer(
+              world, nodes, new PartitionId(TOPIC, 0), 1, ClusterProducer.Kind.IDEMPOTENT));
       transactions.start();
       return;
     }
@@ -327,13 +332,14 @@ public final class ClusterSimulation {
     // With fewer appends, the same steps span more passes.
     int count = compaction == null ? PRODUCERS_OF_A_PARTITION : 1;
     for (int i = 0; i < count; i++) {
-      producers.add(
-          new ClusterProducer(
-              world,
-              nodes,
-              partition,
-              producers.size() + 1L,
-              plan.special() == Special.MOVING_PRODUCERS));
+      ClusterProducer.Kind kind =
+          switch (plan.special()) {
+            case MOVING_PRODUCERS -> ClusterProducer.Kind.MOVING;
+            case MIXED_PRODUCERS ->
+                i == 0 ? ClusterProducer.Kind.ZOMBIE : ClusterProducer.Kind.NON_IDEMPOTENT;
+            default -> ClusterProducer.Kind.IDEMPOTENT;
+          };
+      producers.add(new ClusterProducer(world, nodes, partition, producers.size() + 1L, kind));
     }
     consumers.put(partition, new ClusterConsumer(world, history, nodes, partition));
   }

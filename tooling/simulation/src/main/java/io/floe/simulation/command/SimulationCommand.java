@@ -1,9 +1,6 @@
 package io.floe.simulation.command;
 
 import io.floe.consensus.BrokenInvariant;
-import io.floe.simulation.Fault;
-import io.floe.simulation.PlantedBug;
-import io.floe.simulation.Simulation;
 import io.floe.simulation.cluster.ClusterFault;
 import io.floe.simulation.cluster.ClusterSimulation;
 import io.floe.simulation.cluster.bug.ClusterBug;
@@ -42,28 +39,28 @@ import org.jspecify.annotations.Nullable;
 /// Runs seeds from a command line: `--seed N` tells the story of one, `--seeds A..B` runs many and
 /// prints what they went through; a hundred or more must have gone through everything. Many seeds
 /// run on all processors, and the first of them that broke a promise is the one told of. `--raft`
-/// runs the metadata group instead of a partition, `--cluster` the data plane of a whole cluster.
+/// runs the metadata group, and `--cluster`, the default, the data plane of a whole cluster.
 /// `--scale` is [ScaleCommand], `--tiering` is [TieringSeeds], `--share` runs a [ShareSimulation],
 /// and `--mirror` a [MirrorSimulation].
 ///
-/// Options: `--steps N` (default 3000; 12000 with `--compaction`) before the calm, `--crash-at N`
-/// (of a partition only), `--bug NAME` (see [PlantedBug], [RaftBug], [ClusterBug],
-/// [TransactionBug]), `--trace FILE` (of `--raft --seed N`: what the members did, of `--cluster
-/// --seed N`: what was done with the first partition, for `./floe dev spec trace FILE`), `--trims`,
-/// `--forced-seals`, `--written`, `--single-replica`, `--uninformed-writers`, `--moving-producers`,
-/// `--drains`, `--assignments`, `--hard-seals`, `--transactions` (of `--cluster`, see
-/// [ClusterSimulation.Special]), `--compaction` (of `--cluster`, alone or with one of those; its
-/// bugs are [CompactionBug]), `--crash-signals` (of `--raft` or `--cluster`), `--quiet`.
+/// Options: `--steps N` (default 3000; 12000 with `--compaction`) before the calm, `--bug NAME`
+/// (see [RaftBug], [ClusterBug], [TransactionBug]), `--trace FILE` (of `--raft --seed N`: what the
+/// members did, of `--cluster --seed N`: what was done with the first partition, for `./floe dev
+/// spec trace FILE`), `--trims`, `--forced-seals`, `--written`, `--single-replica`,
+/// `--uninformed-writers`, `--moving-producers`, `--mixed-producers`, `--drains`, `--assignments`,
+/// `--hard-seals`, `--transactions` (of `--cluster`, see [ClusterSimulation.Special]),
+/// `--compaction` (of `--cluster`, alone or with one of those; its bugs are [CompactionBug]),
+/// `--crash-signals` (of `--raft` or `--cluster`), `--quiet`.
 public final class SimulationCommand {
   private static final String SHARE_OPTIONS = "--share (--seed N | --seeds A..B) [--bug NAME]";
   private static final String MIRROR_OPTIONS = "--mirror (--seed N | --seeds A..B) [--bug NAME]";
   private static final String USAGE =
-      "usage: [--raft | --cluster] --seed N | --seeds A..B [--steps N] [--crash-at N] [--bug NAME]"
+      "usage: [--raft | --cluster] --seed N | --seeds A..B [--steps N] [--bug NAME]"
           + " [--trace FILE] [--quiet]"
           + " [--trims | --forced-seals | --written | --uninformed-writers | --drains"
           + " | --handovers"
           + " | --single-replica | --assignments | --moving-producers | --hard-seals"
-          + " | --crash-signals | --transactions]"
+          + " | --mixed-producers | --crash-signals | --transactions]"
           + " [--compaction]\n       "
           + ScaleCommand.OPTIONS
           + "\n       "
@@ -80,9 +77,7 @@ public final class SimulationCommand {
   private long firstSeed = 1;
   private long lastSeed = 1;
   private int steps;
-  private long crashAtStep = -1;
   private boolean isRaft;
-  private boolean isCluster;
   private boolean isCompacted;
   private ClusterSimulation.Special special = ClusterSimulation.Special.NONE;
   private @Nullable String bug;
@@ -143,6 +138,7 @@ public final class SimulationCommand {
   private void parse(String[] args) {
     // A key is deleted only after two passes and `delete.retention.ms`.
     steps = Arrays.asList(args).contains("--compaction") ? 12_000 : 3_000;
+    boolean isCluster = false;
     for (int i = 0; i < args.length; i++) {
       String option = args[i];
       if (option.equals("--quiet")) {
@@ -189,6 +185,10 @@ public final class SimulationCommand {
         beSpecial(ClusterSimulation.Special.MOVING_PRODUCERS);
         continue;
       }
+      if (option.equals("--mixed-producers")) {
+        beSpecial(ClusterSimulation.Special.MIXED_PRODUCERS);
+        continue;
+      }
       if (option.equals("--crash-signals")) {
         beSpecial(ClusterSimulation.Special.CRASH_SIGNALS);
         continue;
@@ -220,11 +220,13 @@ public final class SimulationCommand {
         }
         case "--seeds" -> parseSeeds(value);
         case "--steps" -> steps = Integer.parseInt(value);
-        case "--crash-at" -> crashAtStep = Long.parseLong(value);
         case "--trace" -> traceFile = Path.of(value);
         case "--bug" -> bug = value.toUpperCase(Locale.ROOT);
         default -> throw new IllegalArgumentException("unknown option " + option);
       }
+    }
+    if (isRaft && isCluster) {
+      throw new IllegalArgumentException("--raft and --cluster are two simulations");
     }
     checkTogether();
   }
@@ -237,14 +239,14 @@ public final class SimulationCommand {
   }
 
   private void checkTogether() {
-    if (isRaft && isCluster) {
-      throw new IllegalArgumentException("--raft and --cluster are two simulations");
-    }
-    if (special != ClusterSimulation.Special.NONE && !isCluster && !(isRaft && hasCrashSignals())) {
+    if (special != ClusterSimulation.Special.NONE && isRaft && !hasCrashSignals()) {
       throw new IllegalArgumentException(special + " is for --cluster");
     }
-    if (isCompacted && (!isCluster || traceFile != null)) {
+    if (isCompacted && (isRaft || traceFile != null)) {
       throw new IllegalArgumentException("--compaction is for --cluster, without --trace");
+    }
+    if (isCompacted && special == ClusterSimulation.Special.MIXED_PRODUCERS) {
+      throw new IllegalArgumentException("--compaction has only idempotent producers");
     }
     boolean isSpecified =
         special != ClusterSimulation.Special.FORCED_SEALS
@@ -252,16 +254,14 @@ public final class SimulationCommand {
             && special != ClusterSimulation.Special.ASSIGNMENTS
             && special != ClusterSimulation.Special.HARD_SEALS
             && special != ClusterSimulation.Special.SINGLE_REPLICA
+            && special != ClusterSimulation.Special.MIXED_PRODUCERS
             && special != ClusterSimulation.Special.TRANSACTIONS
             && special != ClusterSimulation.Special.WRITTEN;
     if (!isSpecified && traceFile != null) {
       throw new IllegalArgumentException("--trace: the specification knows nothing of " + special);
     }
-    if ((isRaft || isCluster) && crashAtStep >= 0) {
-      throw new IllegalArgumentException("--crash-at is not for " + kind().strip());
-    }
-    if (traceFile != null && (!(isRaft || isCluster) || firstSeed != lastSeed)) {
-      throw new IllegalArgumentException("--trace is for --raft or --cluster and one seed");
+    if (traceFile != null && firstSeed != lastSeed) {
+      throw new IllegalArgumentException("--trace is for one seed");
     }
     if (bug != null && !namesOfBugs().contains(bug)) {
       throw new IllegalArgumentException("--bug " + bug + " is none of " + namesOfBugs());
@@ -285,8 +285,7 @@ public final class SimulationCommand {
           .map(Enum::name)
           .toList();
     }
-    Enum<?>[] bugs =
-        isRaft ? RaftBug.values() : isCluster ? ClusterBug.values() : PlantedBug.values();
+    Enum<?>[] bugs = isRaft ? RaftBug.values() : ClusterBug.values();
     return Arrays.stream(bugs).map(Enum::name).toList();
   }
 
@@ -336,17 +335,10 @@ public final class SimulationCommand {
               .toArray(TransactionCase[]::new);
       return Ran.of(report.steps(), report.acked(), shown, seen);
     }
-    if (isCluster) {
-      ClusterBug planted = bug == null ? null : ClusterBug.valueOf(bug);
-      ClusterSimulation.Plan plan = new ClusterSimulation.Plan(seed, steps, planted, special);
-      ClusterSimulation.Report report =
-          withTrace(trace -> ClusterSimulation.run(plan, story, trace));
-      return Ran.of(report.steps(), report.acked(), ClusterFault.of(special), report.faults());
-    }
-    PlantedBug planted = bug == null ? null : PlantedBug.valueOf(bug);
-    Simulation.Report report =
-        Simulation.run(new Simulation.Plan(seed, steps, crashAtStep, planted), story);
-    return Ran.of(report.steps(), report.acked(), Fault.values(), report.faults());
+    ClusterBug planted = bug == null ? null : ClusterBug.valueOf(bug);
+    ClusterSimulation.Plan plan = new ClusterSimulation.Plan(seed, steps, planted, special);
+    ClusterSimulation.Report report = withTrace(trace -> ClusterSimulation.run(plan, story, trace));
+    return Ran.of(report.steps(), report.acked(), ClusterFault.of(special), report.faults());
   }
 
   /// Runs with a sink for the trace, or with null when nobody wants one.
@@ -371,9 +363,6 @@ public final class SimulationCommand {
     if (isRaft) {
       return hasCrashSignals() ? "--raft --crash-signals " : "--raft ";
     }
-    if (!isCluster) {
-      return "";
-    }
     return switch (special) {
       case NONE -> "--cluster ";
       case TRIMS -> "--cluster --trims ";
@@ -388,6 +377,7 @@ public final class SimulationCommand {
       case CRASH_SIGNALS -> "--cluster --crash-signals ";
       case TRANSACTIONS -> "--cluster --transactions ";
       case MOVING_PRODUCERS -> "--cluster --moving-producers ";
+      case MIXED_PRODUCERS -> "--cluster --mixed-producers ";
     };
   }
 

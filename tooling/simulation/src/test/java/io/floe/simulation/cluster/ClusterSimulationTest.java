@@ -167,6 +167,46 @@ class ClusterSimulationTest {
     }
   }
 
+  @Test
+  void keepsEveryPromiseToZombiesAndProducersWithoutAnId() {
+    Map<ClusterFault, Long> faults = new EnumMap<>(ClusterFault.class);
+    for (long seed = 1; seed <= SPECIAL_SEEDS; seed++) {
+      ClusterSimulation.Plan plan =
+          new ClusterSimulation.Plan(seed, STEPS, null, ClusterSimulation.Special.MIXED_PRODUCERS);
+      try {
+        ClusterSimulation.run(plan, null)
+            .faults()
+            .forEach((fault, count) -> faults.merge(fault, count, Long::sum));
+      } catch (BrokenInvariant broken) {
+        throw new AssertionError(plan.toString(), broken);
+      }
+    }
+    assertThat(faults)
+        .containsKeys(ClusterFault.PRODUCER_FENCED, ClusterFault.RETRY_APPENDED_AGAIN);
+  }
+
+  /// With one replica, no other node can make up for what a recovery loses.
+  @Test
+  void keepsEveryPromiseWithAPowerLossAtAnyStep() {
+    ClusterSimulation.Plan plan =
+        new ClusterSimulation.Plan(7, 0, null, ClusterSimulation.Special.SINGLE_REPLICA);
+    int ackedBeforeLastLoss = 0;
+    for (int step = 1; step <= 300; step++) {
+      try {
+        ClusterSimulation cluster = new ClusterSimulation(plan, null, null);
+        cluster.found();
+        cluster.runWithFaults(step);
+        ackedBeforeLastLoss = cluster.history.clients.acks();
+        cluster.nodes.forEach(node -> node.crash(true));
+        cluster.runWithFaults(50);
+        assertThat(cluster.finish().faults()).containsKey(ClusterFault.POWER_LOST);
+      } catch (BrokenInvariant broken) {
+        throw new AssertionError("power loss after step " + step + " of " + plan, broken);
+      }
+    }
+    assertThat(ackedBeforeLastLoss).isGreaterThan(10);
+  }
+
   /// Seeds that once found a mistake, or a gap, in the cores or in the protocol: a pipelined
   /// producer whose first batch met no writer (14), a registration of a former life that came late
   /// (19, 60), a wiped node whose process has the old number (20), a lost store and a copy in doubt

@@ -44,6 +44,9 @@ class PlantedClusterBugsSimulationTest {
           NO_PLAN_AFTER_A_REPAIR_BACKOFF,
           BELOW_QUORUM_WITHOUT_DAMAGE ->
           ClusterSimulation.Special.HARD_SEALS;
+      // No other replica can make up for the mistake.
+      case SEALED_BELOW_THE_DURABLE_END, TORN_BATCH_KEPT ->
+          ClusterSimulation.Special.SINGLE_REPLICA;
       default -> ClusterSimulation.Special.NONE;
     };
   }
@@ -93,6 +96,8 @@ class PlantedClusterBugsSimulationTest {
       case NO_PLAN_AFTER_A_LIVENESS_CHANGE -> 2;
       case NO_PLAN_AFTER_A_REPAIR_BACKOFF -> 124;
       case DAMAGE_FORGOTTEN_AFTER_A_FAILED_REPAIR -> 5;
+      case SEALED_BELOW_THE_DURABLE_END -> 3;
+      case TORN_BATCH_KEPT -> 28;
       default -> 1;
     };
   }
@@ -143,6 +148,12 @@ class PlantedClusterBugsSimulationTest {
           List.of("liveness");
       case LEADERSHIP_NOT_CHECKED, ASKED_WHILE_PROPOSED -> List.of("I20");
       case FORMER_STORE_REGISTERED_LATE -> List.of("I13");
+      case DEDUPE_WINDOW_LOST -> List.of("I11");
+      case WRONG_OFFSET_FOR_DUPLICATE -> List.of("I16");
+      case HIGH_WATERMARK_GOES_BACK -> List.of("high watermark");
+      case EPOCH_KEPT_BY_A_NEW_PROCESS -> List.of("I2 ");
+      case SEALED_BELOW_THE_DURABLE_END -> List.of("I4");
+      case TORN_BATCH_KEPT -> List.of("I7");
     };
   }
 }

@@ -25,13 +25,13 @@ class SimulationCommandTest {
   @Test
   void tellsTheStoryOfOneSeed() {
     assertThat(run("--seed", "3", "--steps", "200")).isZero();
-    assertThat(output()).contains("node: process 1 starts", "every promise kept", "TORN_GROUP");
+    assertThat(output()).contains("node 1: process 1 serves", "every promise kept", "TORN_GROUP");
   }
 
   @Test
   void runsManySeedsQuietly() {
     assertThat(run("--seeds", "1..3", "--steps", "200")).isZero();
-    assertThat(output()).contains("3 seeds").doesNotContain("node: process 1 starts");
+    assertThat(output()).contains("3 seeds").doesNotContain("node 1: process 1 serves");
   }
 
   @Test
@@ -45,13 +45,13 @@ class SimulationCommandTest {
 
   @Test
   void saysWhichSeedBroke() {
-    assertThat(run("--seeds", "1..30", "--bug", "ack_before_sync")).isEqualTo(1);
-    assertThat(output()).contains("BROKEN", "--seed 1 --steps 3000");
+    assertThat(run("--seeds", "1..30", "--bug", "ack_before_the_local_sync")).isEqualTo(1);
+    assertThat(output()).contains("BROKEN", "--cluster --seed 1 --steps 3000");
   }
 
   @Test
   void tellsOfTheFirstSeedThatBrokeThoughManyRunAtOnce() {
-    String rare = "--quiet --steps 100 --bug torn_batch_kept ";
+    String rare = "--quiet --steps 100 --bug sealed_below_the_durable_end ";
     int first = 1;
     while (run((rare + "--seed " + first).split(" ", -1)) == 0) {
       first++;
@@ -143,7 +143,7 @@ class SimulationCommandTest {
         "--cluster --compaction --seed 1 --steps 300 --quiet --bug tombstone_aged_by_its_timestamp";
     assertThat(run(bug.split(" ", -1))).isEqualTo(1);
     assertThat(output()).contains("BROKEN I26", "story: --cluster --compaction --seed 1 ");
-    assertThat(run("--compaction", "--seed", "1")).isEqualTo(2);
+    assertThat(run("--raft", "--compaction", "--seed", "1")).isEqualTo(2);
     assertThat(run("--cluster", "--compaction", "--seed", "1", "--trace", "t")).isEqualTo(2);
     assertThat(run("--cluster", "--seed", "1", "--bug", "newest_epoch")).isEqualTo(2);
   }
@@ -151,8 +151,9 @@ class SimulationCommandTest {
   @Test
   void refusesOptionsThatMakeNoSense() {
     assertThat(run("--raft", "--seed", "1", "--bug", "torn_batch_kept")).isEqualTo(2);
-    assertThat(run("--raft", "--seed", "1", "--crash-at", "5")).isEqualTo(2);
-    assertThat(run("--seed", "1", "--trace", "t")).isEqualTo(2);
+    assertThat(run("--raft", "--cluster", "--seed", "1")).isEqualTo(2);
+    assertThat(run("--raft", "--trims", "--seed", "1")).isEqualTo(2);
+    assertThat(run("--mixed-producers", "--compaction", "--seed", "1")).isEqualTo(2);
     assertThat(run("--raft", "--seeds", "1..2", "--trace", "t")).isEqualTo(2);
     assertThat(run("--cluster", "--seeds", "1..2", "--trace", "t")).isEqualTo(2);
     assertThat(run("--seeds", "3..1")).isEqualTo(2);

@@ -65,5 +65,23 @@ public enum ClusterBug {
   NO_PLAN_AFTER_A_REPAIR_BACKOFF,
 
   /// The repair scheduler forgets a damaged replica when its repair fails.
-  DAMAGE_FORGOTTEN_AFTER_A_FAILED_REPAIR
+  DAMAGE_FORGOTTEN_AFTER_A_FAILED_REPAIR,
+
+  /// A writer does not recognize a batch that its segment already has.
+  DEDUPE_WINDOW_LOST,
+
+  /// A writer answers a duplicate with the last committed offset.
+  WRONG_OFFSET_FOR_DUPLICATE,
+
+  /// A writer publishes a high watermark below the base of its new segment.
+  HIGH_WATERMARK_GOES_BACK,
+
+  /// A new leader stamps its batches with the previous epoch.
+  EPOCH_KEPT_BY_A_NEW_PROCESS,
+
+  /// A store's recovery drops its last durable batch without a mark.
+  SEALED_BELOW_THE_DURABLE_END,
+
+  /// A store's recovery keeps a torn batch.
+  TORN_BATCH_KEPT
 }

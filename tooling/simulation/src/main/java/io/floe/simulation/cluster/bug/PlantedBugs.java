@@ -10,6 +10,7 @@ import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.SegmentRecord;
 import io.floe.simulation.World;
 import io.floe.simulation.cluster.disk.ReplicaFile;
 import io.floe.simulation.cluster.disk.StoredBatch;
@@ -130,6 +131,32 @@ public final class PlantedBugs {
             -1),
         0);
     return empty.encode();
+  }
+
+  /// The segment as a planted bug describes it to a new leader's core.
+  public SegmentRecord asBug(SegmentRecord segment) {
+    if (node.bug != ClusterBug.EPOCH_KEPT_BY_A_NEW_PROCESS || segment.epoch() <= 1) {
+      return segment;
+    }
+    return new SegmentRecord(
+        segment.id(),
+        segment.epoch() - 1,
+        segment.baseOffset(),
+        segment.writer(),
+        segment.replicas(),
+        segment.ackQuorum(),
+        segment.state());
+  }
+
+  /// The batch as a planted bug describes it to the core that writes `file`.
+  public BatchInfo asBug(SimulatedHost.Request request, ReplicaFile file) {
+    BatchInfo batch = request.batch();
+    if (node.bug != ClusterBug.DEDUPE_WINDOW_LOST
+        || file.batches.stream().noneMatch(stored -> stored.content() == request.content())) {
+      return batch;
+    }
+    return new BatchInfo(
+        batch.sizeBytes(), batch.recordCount(), 0, BatchHeader.NO_PRODUCER_ID, (short) -1, -1);
   }
 
   /// The table at the end of a replica, as a planted bug has it.

@@ -13,8 +13,8 @@ import io.floe.simulation.cluster.writer.AppendRole;
 import java.util.ArrayList;
 import java.util.List;
 
-/// An idempotent producer of one partition: up to five batches under way over one ordered
-/// connection to whom it takes for the writer; what was not acknowledged is sent again, in order.
+/// A producer of one partition: up to five batches under way over one ordered connection to whom it
+/// takes for the writer; what was not acknowledged is sent again, in order.
 ///
 /// While one answer does not come it goes on with the next batches, as a client does that has found
 /// a new writer and still waits for the old one.
@@ -25,11 +25,21 @@ public final class ClusterProducer {
   private static final int INFLIGHT_MAX = 5;
   private static final long CONTENTS_OF_ONE = 1_000_000;
 
+  public enum Kind {
+    IDEMPOTENT,
+    /// Idempotent, and it changes to a new writer while batches wait at the old one.
+    MOVING,
+    /// Idempotent. It restarts often, and batches of its previous epoch arrive after that.
+    ZOMBIE,
+    /// It has no producer id, and only one batch in flight.
+    NON_IDEMPOTENT
+  }
+
   private final World<ClusterFault> world;
   private final List<SimulatedHost> nodes;
   private final PartitionId partition;
   private final long id;
-  private final boolean isMoving;
+  private final Kind kind;
   private final List<Unacked> unacked = new ArrayList<>();
   private Connection connection;
   private long nextContent;
@@ -74,8 +84,8 @@ public final class ClusterProducer {
       List<SimulatedHost> nodes,
       PartitionId partition,
       long id,
-      boolean isMoving) {
-    this.isMoving = isMoving;
+      Kind kind) {
+    this.kind = kind;
     this.world = world;
     this.nodes = nodes;
     this.partition = partition;
@@ -99,14 +109,14 @@ public final class ClusterProducer {
   }
 
   private void tick() {
-    if (world.strikes(250)) {
+    if (world.strikes(kind == Kind.ZOMBIE ? 50 : 250)) {
       restart();
     }
     if (world.strikes(150)) {
       world.count(ClusterFault.CONNECTION_BROKEN);
       mustResend = true;
     }
-    if (isMoving && !mustResend && world.strikes(10)) {
+    if (kind == Kind.MOVING && !mustResend && world.strikes(10)) {
       moveOn();
     }
     if (mustResend) {
@@ -127,13 +137,20 @@ public final class ClusterProducer {
   }
 
   private boolean mayBegin() {
-    return unacked.size() < INFLIGHT_MAX;
+    return unacked.size() < (kind == Kind.NON_IDEMPOTENT ? 1 : INFLIGHT_MAX);
   }
 
   /// A new life, that knows nothing of what the old one had under way.
   private void restart() {
     world.count(ClusterFault.PRODUCER_RESTARTED);
+    Connection previous = connection;
+    if (kind == Kind.ZOMBIE) {
+      previous.lastArrivalNanos =
+          Math.max(previous.lastArrivalNanos, world.nowNanos() + PAUSE_NANOS_MAX);
+      unacked.forEach(this::send);
+    }
     reconnect();
+    previous.arrivesLate |= kind == Kind.ZOMBIE;
     unacked.clear();
     mustResend = false;
     epoch++;
@@ -152,14 +169,13 @@ public final class ClusterProducer {
 
   private BatchInfo nextBatch() {
     int records = 1 + world.below(3);
+    int sizeBytes = BatchHeader.SIZE_BYTES + 100 * records;
+    if (kind == Kind.NON_IDEMPOTENT) {
+      return new BatchInfo(sizeBytes, records, 0, BatchHeader.NO_PRODUCER_ID, (short) -1, -1);
+    }
     BatchInfo batch =
         new BatchInfo(
-            BatchHeader.SIZE_BYTES + 100 * records,
-            records,
-            world.nowNanos() / World.MILLISECOND,
-            id,
-            epoch,
-            nextSequence);
+            sizeBytes, records, world.nowNanos() / World.MILLISECOND, id, epoch, nextSequence);
     nextSequence += records;
     return batch;
   }

@@ -478,6 +478,7 @@ public final class ClusterStore {
           new StoredBatch(-batch.content(), batch.info(), batch.baseOffset(), batch.epoch()));
     } else {
       file.bad.add(batch.baseOffset());
+      file.torn.add(batch.baseOffset());
     }
   }
 
@@ -523,8 +524,14 @@ public final class ClusterStore {
   public ReplicaStart recover(ReplicaFile file) {
     int good = 0;
     int announced = file.countTo(file.journalEnd);
-    while (good < announced && !file.bad.contains(file.batches.get(good).baseOffset())) {
+    while (good < announced
+        && (bug == ClusterBug.TORN_BATCH_KEPT
+            || !file.bad.contains(file.batches.get(good).baseOffset()))) {
       good++;
+    }
+    if (bug == ClusterBug.SEALED_BELOW_THE_DURABLE_END && good > 0) {
+      file.journalEnd = file.endOf(--good);
+      announced = good;
     }
     long end = file.endOf(good);
     boolean wasDamaged = !file.damaged.isEmpty();

@@ -22,6 +22,9 @@ public final class ReplicaFile {
   /// Base offsets of batches whose bytes are torn or flipped.
   public final TreeSet<Long> bad = new TreeSet<>();
 
+  /// Those of them that a loss of power tore before their sync had ended.
+  public final TreeSet<Long> torn = new TreeSet<>();
+
   /// Batches that are durable: on the disk for good, or, of a segment that is synced later,
   /// written.
   public int synced;
@@ -127,6 +130,7 @@ public final class ReplicaFile {
     group = Math.min(group, count);
     long end = endOffset();
     bad.removeIf(offset -> offset >= end);
+    torn.retainAll(bad);
   }
 
   /// Producer table at an offset of this file, replayed from the one at its base. A rewritten

@@ -3,8 +3,10 @@ package io.floe.simulation.cluster.history;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.batch.BatchHeader;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentState;
+import io.floe.simulation.cluster.ClusterFault;
 import io.floe.simulation.cluster.ClusterOutcome;
 import io.floe.simulation.cluster.disk.StoredBatch;
 import java.util.List;
@@ -70,13 +72,16 @@ public final class ClientChecks {
         owner.syncedEnds);
     PartitionHistory partition = history.of(segment.partition());
     Long before = partition.ackedOffsets.get(content);
-    ClusterHistory.check(
-        before == null || before == baseOffset,
-        "I11 NoDuplicate",
-        "content %s is acked at %s and at %s",
-        content,
-        before,
-        baseOffset);
+    if (before != null && before != baseOffset) {
+      ClusterHistory.check(
+          Objects.requireNonNull(stored).info().producerId() == BatchHeader.NO_PRODUCER_ID,
+          "I11 NoDuplicate",
+          "content %s is acked at %s and at %s",
+          content,
+          before,
+          baseOffset);
+      history.world.count(ClusterFault.RETRY_APPENDED_AGAIN);
+    }
     partition.ackedOffsets.put(content, baseOffset);
     SegmentId unknownIn = partition.unknown.remove(content);
     if (unknownIn != null && !unknownIn.equals(segment.id())) {

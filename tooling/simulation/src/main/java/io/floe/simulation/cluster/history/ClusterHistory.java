@@ -147,10 +147,12 @@ public final class ClusterHistory {
             && segment.epoch() == batch.epoch()
             && (of.writer == null || of.writer.equals(process)),
         "I2 OneWriter",
-        "process %s appends to segment %s of %s",
+        "process %s appends with epoch %s to segment %s of %s with epoch %s",
         process,
+        batch.epoch(),
         segment.id(),
-        segment.writer());
+        segment.writer(),
+        segment.epoch());
     of.writer = process;
     check(
         !of.isProposed,
@@ -230,6 +232,29 @@ public final class ClusterHistory {
     return of == null
         ? segment.baseOffset()
         : of.syncedEnds.getOrDefault(name(replica), segment.baseOffset());
+  }
+
+  /// A writer publishes its high watermark. The segment's seal must cover it, so it cannot go back
+  /// from one segment to the next either.
+  public void published(SegmentDescription segment, long highWatermark) {
+    trace.highWatermark(segment, highWatermark);
+    SegmentHistory of = of(segment);
+    check(
+        highWatermark >= of.highWatermark,
+        "high watermark never goes back",
+        "from %s to %s in segment %s",
+        of.highWatermark,
+        highWatermark,
+        segment.id());
+    check(
+        of.sealed != null || highWatermark <= of.committed(),
+        "I3 AckedOnQuorum",
+        "high watermark %s of segment %s is above what the quorum synced: %s",
+        highWatermark,
+        segment.id(),
+        of.syncedEnds);
+    of.highWatermark = highWatermark;
+    of.exposedEnd = Math.max(of.exposedEnd, highWatermark);
   }
 
   /// A writer was told that it is fenced.

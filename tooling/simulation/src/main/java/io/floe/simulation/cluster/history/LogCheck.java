@@ -1,13 +1,14 @@
 package io.floe.simulation.cluster.history;
 
+import io.floe.model.batch.BatchHeader;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.simulation.cluster.disk.StoredBatch;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The committed log of one partition, checked as it grows: no hole in it but those on record,
-/// nothing twice, and each producer's records in order.
+/// The committed log of one partition, checked as it grows: no hole in it but those on record, and
+/// each idempotent producer's records once and in order.
 final class LogCheck {
   private final TreeMap<Long, StoredBatch> batches = new TreeMap<>();
   private final TreeSet<Long> contents = new TreeSet<>();
@@ -36,6 +37,9 @@ final class LogCheck {
         batch.baseOffset() == expected, "no gap, no hole", "%s, expected %s", batch, expected);
     endOffset = batch.endOffset();
     batches.put(batch.baseOffset(), batch);
+    if (batch.info().producerId() == BatchHeader.NO_PRODUCER_ID) {
+      return; // Each retry may be appended again.
+    }
     ClusterHistory.check(
         contents.add(batch.content()),
         "I11 NoDuplicate",

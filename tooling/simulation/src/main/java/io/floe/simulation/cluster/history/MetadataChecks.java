@@ -284,7 +284,7 @@ public final class MetadataChecks {
     }
     ReplicaFile file = store.file(segment.id());
     return file != null
-        && (file.syncedEnd() >= end
+        && ((file.syncedEnd() >= end && file.torn.headSet(end).isEmpty())
             || !file.damaged.isEmpty()
             || !file.inDoubt.isEmpty()
             || file.wasPowerLost);

@@ -53,12 +53,14 @@ final class SegmentHistory {
 
   long ackedEnd;
   long exposedEnd;
+  long highWatermark;
   SegmentState.@Nullable Sealed sealed;
 
   SegmentHistory(SegmentDescription description) {
     this.description = description;
     ackedEnd = description.baseOffset();
     exposedEnd = description.baseOffset();
+    highWatermark = description.baseOffset();
   }
 
   long committed() {

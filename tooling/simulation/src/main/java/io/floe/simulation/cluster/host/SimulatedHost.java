@@ -437,6 +437,9 @@ public final class SimulatedHost implements ClusterStore.Listener {
       return;
     }
     world.count(losesPower ? ClusterFault.POWER_LOST : ClusterFault.PROCESS_KILLED);
+    if (!isServing()) {
+      world.count(ClusterFault.CRASH_DURING_START);
+    }
     world.tell(() -> this + (losesPower ? ": loses power" : ": is killed"));
     down();
     if (losesPower) {

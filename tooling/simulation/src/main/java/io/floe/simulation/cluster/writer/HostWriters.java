@@ -295,7 +295,8 @@ public final class HostWriters {
     ProducerState decoded = ProducerState.decode(table);
     TransactionGateRules rules =
         host.transactions == null ? TransactionGateRules.SAFE : host.transactions.rules.gate();
-    WriterCore core = new WriterCore(segment, decoded, settings(), this::trace, rules);
+    WriterCore core =
+        new WriterCore(host.bugs.asBug(segment), decoded, settings(), this::trace, rules);
     write(pid, segment, core, table);
   }
 
@@ -310,6 +311,9 @@ public final class HostWriters {
     boolean wasFenced = host.replicas.containsKey(segment.id());
     WriterShell writer = new WriterShell(host, pid, segment, core);
     register(writer);
+    if (host.bug == ClusterBug.HIGH_WATERMARK_GOES_BACK && segment.baseOffset() > 0) {
+      writer.advanceHighWatermark(segment.baseOffset() - 1);
+    }
     if (wasFenced) {
       writer.step(new WriterEvent.Fenced()); // The fence came before OPEN.
     }

@@ -249,6 +249,9 @@ public final class WriterShell implements WriterEffects {
       request.onAnswer().accept(new SimulatedHost.Answer.Refused(AppendRefusal.NOT_WRITER));
       return;
     }
+    if (core.state() == WriterState.DRAINING || core.state() == WriterState.PROPOSED) {
+      world.count(ClusterFault.APPEND_DURING_ROLL);
+    }
     appends.append(new Arrival(++arrivals, request), world.nowNanos());
     afterEvent();
   }
@@ -412,10 +415,11 @@ public final class WriterShell implements WriterEffects {
       long token = nextToken++;
       requests.put(token, arrival);
       SimulatedHost.Request request = arrival.request();
+      BatchInfo batch = node.bugs.asBug(request, file);
       events.step(
           isOutOfSpace
-              ? new WriterEvent.AppendWithoutSpace(token, request.batch())
-              : request.role().event(token, request.batch(), request.connection()));
+              ? new WriterEvent.AppendWithoutSpace(token, batch)
+              : request.role().event(token, batch, request.connection()));
     }
   }
 
@@ -504,7 +508,7 @@ public final class WriterShell implements WriterEffects {
 
   @Override
   public void advanceHighWatermark(long highWatermark) {
-    node.history.trace.highWatermark(segment, highWatermark);
+    node.history.published(segment, highWatermark);
     if (transactions != null) {
       transactions.committed(highWatermark);
     }
@@ -527,6 +531,8 @@ public final class WriterShell implements WriterEffects {
     } else if (baseOffset == WriterEffects.FORGOTTEN_OFFSET) {
       world.count(ClusterFault.ANSWERED_WITHOUT_OFFSET);
       ack(request, node.history.clients.placeOf(segment, request.content()));
+    } else if (isDuplicate && node.bug == ClusterBug.WRONG_OFFSET_FOR_DUPLICATE) {
+      ack(request, core.highWatermark() - 1);
     } else {
       ack(request, baseOffset);
     }
@@ -544,7 +550,8 @@ public final class WriterShell implements WriterEffects {
       case OVERLOADED -> world.count(ClusterFault.APPEND_OVERLOADED);
       case OUT_OF_ORDER_SEQUENCE -> world.count(ClusterFault.APPEND_OUT_OF_ORDER);
       case UNKNOWN_PRODUCER -> world.count(ClusterFault.FIRST_BATCH_OVERTAKEN);
-      case PRODUCER_FENCED, NOT_WRITER, UNKNOWN_PARTITION, NO_SPACE, STORE_FAILED -> {}
+      case PRODUCER_FENCED -> world.count(ClusterFault.PRODUCER_FENCED);
+      case NOT_WRITER, UNKNOWN_PARTITION, NO_SPACE, STORE_FAILED -> {}
     }
     take(token).onAnswer().accept(new SimulatedHost.Answer.Refused(reason));
   }

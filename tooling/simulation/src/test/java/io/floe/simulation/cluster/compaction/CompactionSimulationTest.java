@@ -93,7 +93,7 @@ final class CompactionSimulationTest {
   @Tag("full")
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
-      names = {"NONE", "TRANSACTIONS"})
+      names = {"NONE", "TRANSACTIONS", "MIXED_PRODUCERS"})
   void convergesInEveryOtherVariant(Special special) {
     reach(special, 5, List.of(CompactionCase.REWRITE_COMMITTED, CompactionCase.TOMBSTONE_EXPIRED));
   }

@@ -97,6 +97,16 @@ class ClusterHistoryTest {
   }
 
   @Test
+  void aHighWatermarkAboveTheQuorumIsNoticed() {
+    write(7, 0);
+    assertThatThrownBy(() -> history.published(segment, 1))
+        .isInstanceOf(BrokenInvariant.class)
+        .hasMessageStartingWith("I3 AckedOnQuorum");
+    syncSecondCopy();
+    history.published(segment, 1);
+  }
+
+  @Test
   void aMissingSequenceIsNoticedOnceItIsCommitted() {
     write(7, 0);
     write(8, 2);

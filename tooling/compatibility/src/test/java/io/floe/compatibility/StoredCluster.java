@@ -1,13 +1,10 @@
 package io.floe.compatibility;
 
 import static io.floe.compatibility.ClusterFixtureWriter.EMPTY_GROUP;
-import static io.floe.compatibility.ClusterFixtureWriter.WALRUS_GROUP;
-import static io.floe.compatibility.ClusterFixtureWriter.WALRUS_TOPIC;
 import static io.floe.compatibility.Fixture.line;
 import static io.floe.compatibility.Fixture.select;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.floe.adminclient.ClusterAdmin;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.api.admin.MetadataBackup;
@@ -37,14 +34,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/// Data directories of a release open with all their contents, at new addresses, and take more,
-/// before and after the upgrade is finalized.
-final class StoredClusterTest {
+/// An unpacked fixture of one or three nodes, and the checks that it holds all its contents and
+/// takes more, before and after the upgrade is finalized.
+final class StoredCluster {
   /// Committed offsets and transactional ids expire after a week by default, and fixtures are older
   /// than that.
   private static final Map<String, String> NO_EXPIRY =
@@ -59,29 +52,17 @@ final class StoredClusterTest {
       "(sequence|level|transactional|open|share|unfinished|schema|schema-again) .*";
   private static final String APPEND_TIME = "message.timestamp.type=LogAppendTime";
 
-  @TempDir private Path directory;
+  private final Path directory;
 
   /// What the cluster must hold now: the fixture's contents and what the test has added.
-  private final List<String> expected = new ArrayList<>();
+  final List<String> expected;
 
-  @ParameterizedTest
-  @MethodSource(Release.FOR_THIS_SUITE)
-  void opensOneNode(Release release) throws Exception {
-    expected.addAll(Fixture.unpack(release.file(RecordRelease.ONE_NODE), directory));
-    try (FloeProcess node = startOneNode(directory)) {
-      JsonNode ready = node.awaitReady();
-      checkAndExtend(List.of(ready.path("kafka").asText()));
-      SchemaContents.check(ready, expected);
-      String cursor = select(expected, line("commit", WALRUS_GROUP)).getFirst().get(3);
-      try (WalrusClient walrus = new WalrusClient(ready.path("walrus").asText())) {
-        assertThat(walrus.call("GET " + WALRUS_TOPIC)).isEqualTo("OK job " + cursor);
-      }
-      node.terminate();
-      assertThat(node.awaitExit()).as("exit code after SIGTERM; %s", node.errors()).isZero();
-    }
+  StoredCluster(Path fixture, Path directory) throws IOException {
+    this.directory = directory;
+    expected = new ArrayList<>(Fixture.unpack(fixture, directory));
   }
 
-  private static FloeProcess startOneNode(Path directory, String... options) throws IOException {
+  static FloeProcess startOneNode(Path directory, String... options) throws IOException {
     List<String> start = new ArrayList<>(List.of("start", "--cluster", "127.0.0.1:0"));
     start.addAll(
         List.of("--kafka", "127.0.0.1:0", "--walrus", "127.0.0.1:0", "--http", "127.0.0.1:0"));
@@ -94,84 +75,8 @@ final class StoredClusterTest {
     return FloeProcess.floe(start);
   }
 
-  @ParameterizedTest
-  @MethodSource("tieredReleases")
-  void opensATieredNode(Release release) throws Exception {
-    try (FloeProcess node = startOneNode(directory, "--config", unpackTiered(release));
-        KafkaClients kafka = new KafkaClients(node.awaitReady().path("kafka").asText())) {
-      checkContents(kafka);
-      checkTimeIndex(kafka);
-      appendToEveryPartition(kafka);
-      checkContents(kafka);
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("tieredReleases")
-  void restoresFromAnObjectStore(Release release) throws Exception {
-    String config = unpackTiered(release);
-    Path restored = directory.resolve("restored");
-    FloeProcess.run(
-        List.of(
-            "cluster",
-            "restore",
-            "--config",
-            config,
-            "--data-dir",
-            restored.resolve("node-1").toString(),
-            "--node-id",
-            "1",
-            // The fixture has users, and its point does not record that the cluster was open.
-            "--allow-open",
-            "--accept-loss"));
-
-    try (FloeProcess node = startOneNode(restored, "--config", config);
-        KafkaClients kafka = new KafkaClients(node.awaitReady().path("kafka").asText())) {
-      SchemaContents.check(node.awaitReady(), expected);
-      // A restored cluster has a new id, and no transactional ids.
-      expected.removeIf(line -> line.matches("(cluster|producer) .*"));
-      expected.add(line("cluster", Await.result(kafka.admin().describeCluster().clusterId())));
-      checkContents(kafka);
-      checkTimeIndex(kafka);
-      checkShareGroups(kafka);
-    }
-  }
-
-  static List<Release> tieredReleases() throws IOException {
-    return Release.forThisSuiteWith(RecordRelease.TIERED_NODE);
-  }
-
-  /// Returns a configuration file that names the object store.
-  private String unpackTiered(Release release) throws IOException {
-    expected.addAll(Fixture.unpack(release.file(RecordRelease.TIERED_NODE), directory));
-    String url =
-        "floe.tiering.url = \"file://%s\"".formatted(directory.resolve(ClusterFixtureWriter.STORE));
-    return Files.writeString(directory.resolve("floe.conf"), url).toString();
-  }
-
-  @ParameterizedTest
-  @MethodSource(Release.FOR_THIS_SUITE)
-  @Tag("full")
-  void opensThreeStoppedNodes(Release release) throws Exception {
-    openThreeNodes(release.file(RecordRelease.THREE_STOPPED));
-  }
-
-  @ParameterizedTest
-  @MethodSource(Release.FOR_THIS_SUITE)
-  void opensThreeKilledNodes(Release release) throws Exception {
-    openThreeNodes(release.file(RecordRelease.THREE_KILLED));
-  }
-
-  @ParameterizedTest
-  @MethodSource(Release.ALL)
-  void hasTheFixturesThatOnlyTheFullSuiteOpens(Release release) {
-    assertThat(release.file(RecordRelease.ONE_NODE)).isNotEmptyFile();
-    assertThat(release.file(RecordRelease.THREE_STOPPED)).isNotEmptyFile();
-    assertThat(release.file(RecordRelease.THREE_KILLED)).isNotEmptyFile();
-  }
-
-  private void openThreeNodes(Path fixture) throws Exception {
-    expected.addAll(Fixture.unpack(fixture, directory));
+  /// Starts the three nodes at new addresses, and checks and extends them.
+  void openThreeNodes() throws Exception {
     Map<String, String> settings = new HashMap<>(NO_EXPIRY);
     // A pause of the machine must not move leaders under the checks.
     settings.put("floe.replication.peer-timeout", "20 s");
@@ -192,7 +97,7 @@ final class StoredClusterTest {
     }
   }
 
-  private void checkAndExtend(List<String> brokers) throws Exception {
+  void checkAndExtend(List<String> brokers) throws Exception {
     try (KafkaClients kafka = new KafkaClients(String.join(",", brokers))) {
       kafka.awaitBrokers(brokers);
       checkContents(kafka);
@@ -214,7 +119,7 @@ final class StoredClusterTest {
     }
   }
 
-  private void checkContents(KafkaClients kafka) throws Exception {
+  void checkContents(KafkaClients kafka) throws Exception {
     List<String> groups = select(expected, "group").stream().map(words -> words.get(1)).toList();
     TransactionContents.endAll(kafka, expected);
     List<String> unexpected = ClusterContents.read(kafka, groups);
@@ -230,7 +135,7 @@ final class StoredClusterTest {
   }
 
   /// Looks up the timestamp of each partition's middle record.
-  private void checkTimeIndex(KafkaClients kafka) throws Exception {
+  void checkTimeIndex(KafkaClients kafka) throws Exception {
     Map<TopicPartition, OffsetSpec> questions = new HashMap<>();
     Map<TopicPartition, Long> answers = new HashMap<>();
     for (List<String> start : select(expected, "start")) {
@@ -307,7 +212,7 @@ final class StoredClusterTest {
   }
 
   /// Only a delivery shows a record's state, so this check can run only once.
-  private void checkShareGroups(KafkaClients kafka) throws Exception {
+  void checkShareGroups(KafkaClients kafka) throws Exception {
     List<String> stored =
         expected.stream().filter(line -> line.matches("(share|unfinished) .*")).toList();
     assertThat(ShareContents.drain(kafka, stored)).containsExactlyInAnyOrderElementsOf(stored);
@@ -366,7 +271,7 @@ final class StoredClusterTest {
     return name;
   }
 
-  private void appendToEveryPartition(KafkaClients kafka) throws Exception {
+  void appendToEveryPartition(KafkaClients kafka) throws Exception {
     byte[] text = Fixture.utf8("added");
     long sent = System.currentTimeMillis() - 60_000;
     Map<TopicPartition, Future<RecordMetadata>> acks = new HashMap<>();

@@ -1,0 +1,36 @@
+package io.floe.compatibility;
+
+import static io.floe.compatibility.ClusterFixtureWriter.WALRUS_GROUP;
+import static io.floe.compatibility.ClusterFixtureWriter.WALRUS_TOPIC;
+import static io.floe.compatibility.Fixture.line;
+import static io.floe.compatibility.Fixture.select;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// A release's single node opens with all its contents, and takes more.
+final class StoredNodeTest {
+  @TempDir private Path directory;
+
+  @ParameterizedTest
+  @MethodSource(Release.FOR_THIS_SUITE)
+  void opensOneNode(Release release) throws Exception {
+    StoredCluster cluster = new StoredCluster(release.file(RecordRelease.ONE_NODE), directory);
+    try (FloeProcess node = StoredCluster.startOneNode(directory)) {
+      JsonNode ready = node.awaitReady();
+      cluster.checkAndExtend(List.of(ready.path("kafka").asText()));
+      SchemaContents.check(ready, cluster.expected);
+      String cursor = select(cluster.expected, line("commit", WALRUS_GROUP)).getFirst().get(3);
+      try (WalrusClient walrus = new WalrusClient(ready.path("walrus").asText())) {
+        assertThat(walrus.call("GET " + WALRUS_TOPIC)).isEqualTo("OK job " + cursor);
+      }
+      node.terminate();
+      assertThat(node.awaitExit()).as("exit code after SIGTERM; %s", node.errors()).isZero();
+    }
+  }
+}
