@@ -57,6 +57,7 @@ final class KafkaTransportTest {
         .provideRoutes(
             new TunnelEndpoint(
                 Api.serve(server.api(), Route.allOnKafka(routes)),
+                server.api().jobs(),
                 new TunnelEndpoint.Bounds(8, 1 << 10, 1 << 10, 1 << 10)));
     api = ApiClient.overKafka(cluster.bootstrap(), Profile.NONE);
   }

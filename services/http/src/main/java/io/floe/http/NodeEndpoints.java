@@ -59,6 +59,7 @@ final class NodeEndpoints implements Endpoints {
     tunnel =
         new TunnelEndpoint(
             api,
+            node.jobs(),
             new TunnelEndpoint.Bounds(
                 limits.requestsMax(),
                 limits.headerBytesMax(),

@@ -4,9 +4,10 @@ import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.admin.PartitionName;
 import io.floe.api.admin.Reassignment;
+import io.floe.api.jobs.Job;
+import io.floe.api.jobs.Pace;
 import io.floe.http.rest.Await;
 import io.floe.http.rest.Problem;
-import io.floe.model.EssentialThreads;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
@@ -16,6 +17,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: any thread.
 final class Readiness implements AutoCloseable {
-  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final Pace CHECKS = Pace.every(Duration.ofSeconds(1));
 
   /// Successive checks that must find nothing. A leader calls a replica lagging after 3 s, and
   /// reports that within another second.
@@ -36,7 +39,12 @@ final class Readiness implements AutoCloseable {
   private final BooleanSupplier isMember;
   private volatile boolean wasMember;
   private volatile @Nullable String behind;
-  private volatile boolean isClosed;
+  private int cleanChecks;
+
+  // Guarded by `this`.
+  private @Nullable Job checks;
+  private @Nullable CompletableFuture<?> awaited;
+  private boolean isClosed;
 
   private Readiness(LogService node, BooleanSupplier isMember) {
     this.node = node;
@@ -49,11 +57,12 @@ final class Readiness implements AutoCloseable {
     if (node.log().metadata().nodes().size() > 1) {
       readiness.behind = UNCONFIRMED;
     }
-    Thread.ofVirtual()
-        .name("floe-readiness")
-        .uncaughtExceptionHandler(EssentialThreads::escalate)
-        .start(readiness::awaitReady);
+    readiness.start();
     return readiness;
+  }
+
+  private synchronized void start() {
+    checks = node.jobs().repeat("readiness", CHECKS, this::step);
   }
 
   /// Empty if the node is ready. Does not block.
@@ -90,26 +99,36 @@ final class Readiness implements AutoCloseable {
     return wasMember;
   }
 
-  private void awaitReady() {
-    int clean = 0;
-    while (!isClosed && !missingInCluster().isEmpty()) {
-      if (behind != null) {
-        String found = check();
-        clean = found == null ? clean + 1 : 0;
-        behind = found == null && clean < CLEAN_CHECKS ? UNCONFIRMED : found;
-      }
-      try {
-        Thread.sleep(CHECK_INTERVAL);
-      } catch (InterruptedException _) {
-        return;
-      }
+  private void step() {
+    if (missingInCluster().isEmpty()) {
+      close();
+    } else if (behind != null) {
+      String found = check();
+      cleanChecks = found == null ? cleanChecks + 1 : 0;
+      behind = found == null && cleanChecks < CLEAN_CHECKS ? UNCONFIRMED : found;
     }
+  }
+
+  /// As [Await#read], but [#close] ends the wait.
+  private <T> T await(CompletionStage<T> stage) {
+    CompletableFuture<T> result = stage.toCompletableFuture().copy();
+    synchronized (this) {
+      if (isClosed) {
+        throw stopping();
+      }
+      awaited = result;
+    }
+    return Await.read(result);
+  }
+
+  private static Problem stopping() {
+    return Problem.unavailable("the node is stopping");
   }
 
   private @Nullable String check() {
     try {
       return CatchUp.missing(
-          node.log().nodeId(), Await.read(node.admin().health(Caller.NODE)), this::gaining);
+          node.log().nodeId(), await(node.admin().health(Caller.NODE)), this::gaining);
     } catch (Problem problem) {
       return "the node cannot tell the state of its replicas: " + problem.getMessage();
     }
@@ -120,7 +139,7 @@ final class Readiness implements AutoCloseable {
     NodeId self = node.log().nodeId();
     MetadataState metadata = node.log().metadata();
     Set<PartitionName> names = new HashSet<>();
-    for (Reassignment each : Await.read(node.admin().reassignments(Caller.NODE))) {
+    for (Reassignment each : await(node.admin().reassignments(Caller.NODE))) {
       TopicRecord topic = metadata.topic(each.partition().topic());
       PartitionRecord partition = metadata.partition(each.partition());
       if (each.adding().contains(self)
@@ -134,7 +153,13 @@ final class Readiness implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     isClosed = true;
+    if (checks != null) {
+      checks.close();
+    }
+    if (awaited != null) {
+      awaited.completeExceptionally(stopping());
+    }
   }
 }

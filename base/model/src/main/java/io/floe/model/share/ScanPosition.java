@@ -1,6 +1,7 @@
 package io.floe.model.share;
 
 import java.util.ArrayDeque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The first offset that a share partition has not examined, and what the loaded state says about
@@ -11,9 +12,9 @@ final class ScanPosition {
   private final ArrayDeque<ShareState.Range> loaded;
   private long offset;
 
-  ScanPosition(ShareState stored) {
-    loaded = new ArrayDeque<>(stored.ranges());
-    moveTo(stored.startOffset());
+  ScanPosition(long startOffset, List<ShareState.Range> stored) {
+    loaded = new ArrayDeque<>(stored);
+    moveTo(startOffset);
   }
 
   long offset() {

@@ -6,8 +6,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.function.IntConsumer;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,16 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// ([#beginScan], [#admit]). Every offset below the scan offset that is not in the window is
 /// finished, so a record that stays unfinished costs one slot and stops no other.
 ///
-/// ```
-///   AVAILABLE -> ACQUIRED     acquire
-///   ACQUIRED  -> FINISHED     accept; also a reject or a failed last delivery, without dead letters
-///   ACQUIRED  -> ARCHIVING    reject, or a failed last delivery
-///   ACQUIRED  -> DELAYED      release, lock timeout or end of the session
-///   ACQUIRED  -> AVAILABLE    the same without backoff; or the record was not sent, or is returned
-///   DELAYED   -> AVAILABLE    the backoff ends
-///   ARCHIVING -> FINISHED     the dead letter is committed
-///   AVAILABLE, DELAYED, ACQUIRED -> FINISHED    the log no longer has the record
-/// ```
+/// [RecordLifecycle] changes the states of its records, and [Acquisitions] chooses those that a
+/// member gets.
 ///
 /// Each write is the whole [ShareState], and one is in flight at a time. Nothing is ever rolled
 /// back: a write with an unknown outcome is replaced by the next one. When the coordinator refuses
@@ -44,15 +34,13 @@ public final class SharePartitionCore {
   public static final long NEVER = Long.MAX_VALUE;
 
   private final ShareRules rules;
-  private final ObjLongConsumer<ShareOutcome> counter;
   private final ShareWindow window = new ShareWindow();
-  private final KeySet heldKeys = new KeySet();
+  private final RecordLifecycle records;
+  private final Acquisitions acquisitions;
   private final ScanPosition scan;
 
   /// The first write after each session began.
   private final Map<LockOwner, Long> members = new HashMap<>();
-
-  private SharePolicy policy;
 
   /// The offset after the last record that is known to have been delivered.
   private long deliveredEnd;
@@ -62,14 +50,7 @@ public final class SharePartitionCore {
   private long lastWrite;
   private long committedWrite;
   private boolean isWriting;
-  private boolean isChanged;
   private boolean isSpanLimited = true;
-
-  /// False only if the window is known to have no record that can be acquired.
-  private boolean mayHaveEligible;
-
-  /// No lock or delay ends before it.
-  private long nextDeadlineMillis = NEVER;
 
   /// @param stored as read with this leader's epoch, with a start offset
   /// @param counter told what has happened to how many records
@@ -78,11 +59,11 @@ public final class SharePartitionCore {
       SharePolicy policy,
       ShareRules rules,
       ObjLongConsumer<ShareOutcome> counter) {
-    this.policy = policy;
     this.rules = rules;
-    this.counter = counter;
-    scan = new ScanPosition(stored);
-    committedStart = stored.startOffset();
+    records = new RecordLifecycle(window, policy, rules, counter);
+    acquisitions = new Acquisitions(window, records, rules);
+    committedStart = rules.startOnLoad(stored.startOffset());
+    scan = new ScanPosition(committedStart, stored.ranges());
     writtenStart = committedStart;
     List<ShareState.Range> ranges = stored.ranges();
     deliveredEnd =
@@ -90,22 +71,17 @@ public final class SharePartitionCore {
   }
 
   public SharePolicy policy() {
-    return policy;
+    return records.policy();
   }
 
   /// Applies changed configs. Running locks and delays keep their deadlines.
   ///
   /// @return false if the partition must be loaded again, because its keys are not known
   public boolean configure(SharePolicy changed) {
-    if (changed.isOrderedByKey() != policy.isOrderedByKey()) {
+    if (changed.isOrderedByKey() != policy().isOrderedByKey()) {
       return false;
     }
-    policy = changed;
-    for (int slot = 0; slot < window.size() && !policy.hasDeadLetters(); slot++) {
-      if (window.state(slot) == RecordState.ARCHIVING) {
-        finish(slot);
-      }
-    }
+    records.configure(changed);
     return true;
   }
 
@@ -120,7 +96,7 @@ public final class SharePartitionCore {
   /// Begins a session, if it has not begun. It may acquire once the next write is committed.
   public void join(LockOwner member) {
     if (members.putIfAbsent(member, lastWrite + 1) == null) {
-      isChanged = true;
+      records.setChanged(true);
     }
   }
 
@@ -128,7 +104,7 @@ public final class SharePartitionCore {
   /// silent.
   public void verifyAgain(LockOwner member) {
     if (members.replace(member, lastWrite + 1) != null) {
-      isChanged = true;
+      records.setChanged(true);
     }
   }
 
@@ -137,7 +113,7 @@ public final class SharePartitionCore {
     members.remove(member);
     for (int slot = 0; slot < window.size(); slot++) {
       if (member.equals(window.owner(slot))) {
-        endLock(slot, ShareOutcome.RELEASED, nowMillis);
+        records.endLock(slot, ShareOutcome.RELEASED, nowMillis);
       }
     }
   }
@@ -149,7 +125,7 @@ public final class SharePartitionCore {
 
   /// Whether nothing would be lost or left undone if the core were discarded.
   public boolean isIdle() {
-    return members.isEmpty() && !isChanged && !isWriting && deadLetters(1).isEmpty();
+    return members.isEmpty() && !records.isChanged() && !isWriting && deadLetters(1).isEmpty();
   }
 
   // ---- scanning the log
@@ -160,7 +136,7 @@ public final class SharePartitionCore {
   }
 
   public boolean hasRoom() {
-    return window.size() < policy.unfinishedMax() && scan.offset() < spanEnd();
+    return window.size() < policy().unfinishedMax() && scan.offset() < spanEnd();
   }
 
   private long spanEnd() {
@@ -171,8 +147,8 @@ public final class SharePartitionCore {
   ///
   /// @param endOffset of what can be read
   public ScannedRecords beginScan(long endOffset) {
-    long wanted = Math.min(policy.unfinishedMax() - window.size(), endOffset - scan.offset());
-    return new ScannedRecords(scan.offset(), (int) Math.max(1, wanted), policy.isOrderedByKey());
+    long wanted = Math.min(policy().unfinishedMax() - window.size(), endOffset - scan.offset());
+    return new ScannedRecords(scan.offset(), (int) Math.max(1, wanted), policy().isOrderedByKey());
   }
 
   /// Adds scanned records to the window, as far as it has room.
@@ -195,7 +171,7 @@ public final class SharePartitionCore {
         }
         int slot = track(scanned.key(index), scanned.endsBatch(index));
         if (window.state(slot) == RecordState.AVAILABLE && window.deliveries(slot) > 0) {
-          delay(slot, nowMillis);
+          records.delay(slot, nowMillis);
         }
       }
     }
@@ -213,16 +189,16 @@ public final class SharePartitionCore {
             rules.keyOnAdmission(key, known != null),
             deliveries,
             endsBatch,
-            policy.unfinishedMax());
+            policy().unfinishedMax());
     scan.next();
     if (deliveries > 0) {
       // The state does not say how those deliveries ended.
       window.markSuspect(slot);
     }
     if (known != null && known.state() == RecordState.ARCHIVING) {
-      giveUp(slot, deliveries < policy.deliveriesMax());
+      records.giveUp(slot, deliveries < policy().deliveriesMax());
     }
-    mayHaveEligible = true;
+    records.setMayHaveEligible(true);
     return slot;
   }
 
@@ -230,7 +206,7 @@ public final class SharePartitionCore {
   /// One that was loaded as archiving enters the window, so that its dead letter is still written.
   private void skipTo(long target, boolean hadRecords) {
     while (scan.offset() < target) {
-      count(ShareOutcome.REMOVED, scan.skipTo(Math.min(target, spanEnd()), hadRecords));
+      records.count(ShareOutcome.REMOVED, scan.skipTo(Math.min(target, spanEnd()), hadRecords));
       if (scan.offset() >= target || !hasRoom()) {
         return;
       }
@@ -241,7 +217,9 @@ public final class SharePartitionCore {
   /// With an empty window, no acknowledgement will store the offsets that a scan has passed, and
   /// the lag would never reach 0.
   private void storeSkippedOffsets() {
-    isChanged |= window.size() == 0 && scan.offset() > writtenStart;
+    if (window.size() == 0 && scan.offset() > writtenStart) {
+      records.setChanged(true);
+    }
   }
 
   /// Finishes the records that retention has removed. A member may still acknowledge one that it
@@ -252,8 +230,8 @@ public final class SharePartitionCore {
     for (int slot = 0; slot < window.size() && window.offset(slot) < logStartOffset; slot++) {
       RecordState state = window.state(slot);
       if (state == RecordState.AVAILABLE || state == RecordState.DELAYED) {
-        finish(slot);
-        count(ShareOutcome.REMOVED, 1);
+        records.finish(slot);
+        records.count(ShareOutcome.REMOVED, 1);
       }
     }
     long before = scan.offset();
@@ -262,119 +240,46 @@ public final class SharePartitionCore {
       skipTo(Math.min(gap.toOffset(), logStartOffset), false);
     }
     skipTo(logStartOffset, true);
-    isChanged |= scan.offset() > before;
+    if (scan.offset() > before) {
+      records.setChanged(true);
+    }
   }
 
   // ---- acquiring
 
   /// How many records could be acquired now, counted up to `countMax`.
   public int eligibleCount(int countMax) {
-    if (!mayHaveEligible) {
-      return 0;
-    }
-    beginPass();
-    int count = 0;
-    for (int slot = 0; slot < window.size() && count < countMax; slot++) {
-      if (isEligible(slot)) {
-        count++;
-      }
-    }
-    mayHaveEligible = count > 0;
-    return count;
+    return acquisitions.eligibleCount(countMax);
   }
 
-  /// The offset of the record that would be acquired first, or -1.
-  public long firstEligibleOffset() {
-    beginPass();
-    for (int slot = 0; slot < window.size(); slot++) {
-      if (isEligible(slot)) {
-        return window.offset(slot);
-      }
+  /// What a fetch of so many records could acquire now, or null if there is nothing.
+  public @Nullable EligibleRecords eligible(int recordsMax) {
+    int count = eligibleCount(recordsMax);
+    if (count == 0) {
+      return null;
     }
-    return -1;
+    boolean isLimited = count >= recordsMax || !hasRoom();
+    return new EligibleRecords(
+        count,
+        acquisitions.firstEligibleOffset(),
+        isLimited ? EligibleRecords.LOG_END : scan.offset());
   }
 
-  private void beginPass() {
-    if (policy.isOrderedByKey()) {
-      heldKeys.clear(window.size());
-    }
-  }
-
-  /// Call it for each slot in order, after [#beginPass].
-  private boolean isEligible(int slot) {
-    RecordState state = window.state(slot);
-    long key = window.key(slot);
-    if (key != ScannedRecords.NO_KEY) {
-      if (heldKeys.contains(key)) {
-        return false;
-      }
-      if (rules.holdsKey(state)) {
-        heldKeys.add(key);
-      }
-    }
-    return state == RecordState.AVAILABLE;
-  }
-
-  /// Locks the oldest eligible records. If a record's lock has expired or its session has ended,
-  /// its last delivery is made alone, so that a record which kills its consumer does not use up its
-  /// neighbours' deliveries.
+  /// Locks the oldest eligible records.
   ///
   /// @param completesBatch whether to exceed `recordsMax` up to the end of a batch
   /// @return null if there is nothing to acquire
   public @Nullable Delivery acquire(
       LockOwner member, int recordsMax, boolean completesBatch, int bytesMax, long nowMillis) {
-    if (recordsMax <= 0 || !mayHaveEligible || !isVerified(member)) {
+    if (recordsMax <= 0 || !records.mayHaveEligible() || !isVerified(member)) {
       return null;
     }
-    List<AcquiredRange> ranges = new ArrayList<>();
-    long deadlineMillis = nowMillis + policy.lockMillis();
-    beginPass();
-    int count = 0;
-    int runStart = 0;
-    int runEnd = 0;
-    for (int slot = 0; slot < window.size(); slot++) {
-      if (isEligible(slot)) {
-        boolean isLast = window.deliveries(slot) + 1 >= policy.deliveriesMax();
-        boolean isAlone = rules.isIsolated(isLast, window.isSuspect(slot));
-        if (isAlone && count > 0) {
-          break;
-        }
-        window.lock(slot, member, deadlineMillis);
-        if (runEnd == runStart || !continues(runEnd - 1, slot)) {
-          addRun(ranges, runStart, runEnd);
-          runStart = slot;
-        }
-        runEnd = slot + 1;
-        count++;
-        if (isAlone) {
-          break;
-        }
-      }
-      if (count >= recordsMax && (!completesBatch || window.endsBatch(slot))) {
-        break;
-      }
-    }
-    addRun(ranges, runStart, runEnd);
-    if (count == 0) {
-      mayHaveEligible = false;
+    List<AcquiredRange> ranges = acquisitions.lock(member, recordsMax, completesBatch, nowMillis);
+    if (ranges.isEmpty()) {
       return null;
     }
-    deliveredEnd = Math.max(deliveredEnd, window.offset(runEnd - 1) + 1);
-    nextDeadlineMillis = Math.min(nextDeadlineMillis, deadlineMillis);
+    deliveredEnd = Math.max(deliveredEnd, ranges.get(ranges.size() - 1).lastOffset() + 1);
     return new Delivery(member, ranges, bytesMax);
-  }
-
-  private boolean continues(int previous, int slot) {
-    return window.offset(previous) + 1 == window.offset(slot)
-        && window.deliveries(previous) == window.deliveries(slot);
-  }
-
-  private void addRun(List<AcquiredRange> ranges, int start, int end) {
-    if (end > start) {
-      ranges.add(
-          new AcquiredRange(
-              window.offset(start), window.offset(end - 1), window.deliveries(start)));
-    }
   }
 
   /// Ends an acquisition. Records that the log no longer has are finished, and those that are not
@@ -383,58 +288,12 @@ public final class SharePartitionCore {
   /// @param isLeaderConfirmed by a check that began after the member's request arrived
   /// @return the records to send; their locks start now
   public List<AcquiredRange> settle(Delivery delivery, boolean isLeaderConfirmed, long nowMillis) {
-    LockOwner member = delivery.owner();
-    if (!isLeaderConfirmed) {
-      forEachHeld(member, delivery.acquired(), 0, this::unlock);
-      return List.of();
-    }
-    forEachHeld(member, delivery.acquired(), delivery.unreadFrom(), this::unlock);
-    count(ShareOutcome.REMOVED, forEachHeld(member, delivery.missing(), 0, this::finish));
-    int held = forEachHeld(member, delivery.found(), 0, slot -> {});
-    if (held < delivery.found().stream().mapToInt(AcquiredRange::recordCount).sum()) {
-      // Locks ended during the read, and other members may have those records by now.
-      forEachHeld(member, delivery.found(), 0, this::unlock);
-      return List.of();
-    }
-    long deadlineMillis = nowMillis + policy.lockMillis();
-    forEachHeld(member, delivery.found(), 0, slot -> window.markSent(slot, deadlineMillis));
-    nextDeadlineMillis = Math.min(nextDeadlineMillis, deadlineMillis);
-    return delivery.found();
-  }
-
-  private void unlock(int slot) {
-    window.unlock(slot);
-    mayHaveEligible = true;
-  }
-
-  /// Visits the records from `fromOffset` on that are still locked for this delivery, and not sent.
-  private int forEachHeld(
-      LockOwner member, List<AcquiredRange> ranges, long fromOffset, IntConsumer action) {
-    int count = 0;
-    for (AcquiredRange range : ranges) {
-      int slot = window.ceiling(Math.max(fromOffset, range.firstOffset()));
-      for (; slot < window.size() && window.offset(slot) <= range.lastOffset(); slot++) {
-        if (window.isUnsent(slot)
-            && member.equals(window.owner(slot))
-            && window.deliveries(slot) == range.deliveryCount()) {
-          action.accept(slot);
-          count++;
-        }
-      }
-    }
-    return count;
+    return acquisitions.settle(delivery, isLeaderConfirmed, nowMillis);
   }
 
   /// Whether records may be waiting for this member's acknowledgements.
   public boolean isHeldUpBy(LockOwner member) {
-    boolean holdsLock = false;
-    boolean hasWaiting = !hasRoom();
-    beginPass();
-    for (int slot = 0; slot < window.size() && !(holdsLock && hasWaiting); slot++) {
-      holdsLock |= member.equals(window.owner(slot));
-      hasWaiting |= !isEligible(slot) && window.state(slot) == RecordState.AVAILABLE;
-    }
-    return holdsLock && hasWaiting;
+    return acquisitions.isHeldUpBy(member, !hasRoom());
   }
 
   // ---- acknowledging
@@ -461,12 +320,12 @@ public final class SharePartitionCore {
       int slot = window.ceiling(Math.max(committedStart, each.firstOffset()));
       int from = slot;
       for (; slot < window.size() && window.offset(slot) <= each.lastOffset(); slot++) {
-        apply(slot, each.type(), nowMillis);
+        records.apply(slot, each.type(), nowMillis);
         isStored |=
             each.type() != Acknowledgement.Type.RENEW && each.type() != Acknowledgement.Type.RETURN;
       }
       if (each.type() == Acknowledgement.Type.ACCEPT) {
-        count(ShareOutcome.ACCEPTED, slot - from);
+        records.count(ShareOutcome.ACCEPTED, slot - from);
       }
     }
     return new AcknowledgeResult.Applied(isStored ? lastWrite + 1 : 0);
@@ -504,116 +363,21 @@ public final class SharePartitionCore {
             "the member does not hold the lock of the record at offset " + offset);
       }
     }
-    return each.type() == Acknowledgement.Type.RENEW && !policy.mayRenew()
+    return each.type() == Acknowledgement.Type.RENEW && !policy().mayRenew()
         ? new AcknowledgeResult.NotHeld("the group has share.renew.acknowledge.enable=false")
         : null;
-  }
-
-  private void apply(int slot, Acknowledgement.Type type, long nowMillis) {
-    switch (type) {
-      case ACCEPT -> finish(slot);
-      case RELEASE -> fail(slot, ShareOutcome.RELEASED, nowMillis);
-      case REJECT -> {
-        count(ShareOutcome.REJECTED, 1);
-        giveUp(slot, true);
-      }
-      case RETURN -> {
-        // A stored delivery count leaves out the current delivery, so the state does not change.
-        if (rules.countsReturn()) {
-          fail(slot, ShareOutcome.RELEASED, nowMillis);
-        } else {
-          unlock(slot);
-        }
-      }
-      case RENEW -> {
-        long deadlineMillis =
-            rules.renewedDeadline(window.deadlineMillis(slot), nowMillis, policy.lockMillis());
-        window.setDeadline(slot, deadlineMillis);
-        nextDeadlineMillis = Math.min(nextDeadlineMillis, deadlineMillis);
-      }
-    }
-  }
-
-  /// Ends a lock without an acknowledgement. A record that is still being read has not been
-  /// delivered, so a slow read does not use up its deliveries.
-  private void endLock(int slot, ShareOutcome cause, long nowMillis) {
-    if (window.isUnsent(slot)
-        || Objects.requireNonNull(window.owner(slot)).returnsUnacknowledged()) {
-      unlock(slot);
-    } else {
-      window.markSuspect(slot);
-      fail(slot, cause, nowMillis);
-    }
-  }
-
-  /// Ends a delivery that was neither accepted nor rejected.
-  private void fail(int slot, ShareOutcome cause, long nowMillis) {
-    count(cause, 1);
-    if (window.deliveries(slot) >= policy.deliveriesMax()) {
-      count(ShareOutcome.EXHAUSTED, 1);
-      giveUp(slot, false);
-    } else {
-      delay(slot, nowMillis);
-      isChanged = true;
-    }
-  }
-
-  private void delay(int slot, long nowMillis) {
-    long delayMillis = policy.delayMillis(window.deliveries(slot));
-    window.become(slot, delayMillis == 0 ? RecordState.AVAILABLE : RecordState.DELAYED);
-    if (delayMillis > 0) {
-      window.setDeadline(slot, nowMillis + delayMillis);
-      nextDeadlineMillis = Math.min(nextDeadlineMillis, nowMillis + delayMillis);
-    }
-    mayHaveEligible = true;
-  }
-
-  private void giveUp(int slot, boolean isRejected) {
-    if (policy.hasDeadLetters()) {
-      window.archive(slot, isRejected);
-      isChanged = true;
-    } else {
-      finish(slot);
-    }
-  }
-
-  private void finish(int slot) {
-    window.become(slot, RecordState.FINISHED);
-    isChanged = true;
-  }
-
-  private void count(ShareOutcome outcome, long records) {
-    if (records > 0) {
-      counter.accept(outcome, records);
-    }
   }
 
   // ---- time
 
   /// When [#tick] is next worth calling, or [#NEVER].
   public long nextDeadlineMillis() {
-    return nextDeadlineMillis;
+    return records.nextDeadlineMillis();
   }
 
   /// Ends the locks and delays that are due.
   public void tick(long nowMillis) {
-    if (nowMillis < nextDeadlineMillis) {
-      return;
-    }
-    nextDeadlineMillis = NEVER;
-    for (int slot = 0; slot < window.size(); slot++) {
-      if (!window.hasDeadline(slot)) {
-        continue;
-      }
-      if (window.deadlineMillis(slot) > nowMillis) {
-        nextDeadlineMillis = Math.min(nextDeadlineMillis, window.deadlineMillis(slot));
-      } else if (window.state(slot) == RecordState.ACQUIRED) {
-        endLock(slot, ShareOutcome.TIMED_OUT, nowMillis);
-      } else {
-        window.become(slot, RecordState.AVAILABLE);
-        mayHaveEligible = true;
-      }
-    }
+    records.tick(nowMillis);
   }
 
   // ---- storing
@@ -621,44 +385,16 @@ public final class SharePartitionCore {
   /// The state to write now, or null if nothing has changed or a write is in flight. The shell
   /// reports its end with [#writeCommitted] or [#writeFailed].
   public @Nullable ShareState beginWrite() {
-    if (isWriting || !isChanged) {
+    if (isWriting || !records.isChanged()) {
       return null;
     }
     isWriting = true;
-    isChanged = false;
+    records.setChanged(false);
     lastWrite++;
     window.markWritten();
-    ShareState state = state();
+    ShareState state = ShareState.of(window, scan, rules);
     writtenStart = state.startOffset();
     return state;
-  }
-
-  private ShareState state() {
-    int slot = 0;
-    while (slot < window.size() && rules.mayPass(window.state(slot))) {
-      slot++;
-    }
-    long start = slot < window.size() ? window.offset(slot) : scan.offset();
-    ShareState.Builder ranges = new ShareState.Builder();
-    long next = start;
-    for (; slot < window.size(); slot++) {
-      RecordState state = window.state(slot);
-      if (state == RecordState.FINISHED) {
-        continue;
-      }
-      long offset = window.offset(slot);
-      ranges.add(next, offset - 1, RecordState.FINISHED, 0);
-      next = offset + 1;
-      int ended = window.deliveries(slot) - (state == RecordState.ACQUIRED ? 1 : 0);
-      if (state == RecordState.ARCHIVING) {
-        ranges.add(offset, offset, RecordState.ARCHIVING, ended);
-      } else if (ended > 0) {
-        ranges.add(offset, offset, RecordState.AVAILABLE, ended);
-      }
-    }
-    ranges.add(next, scan.offset() - 1, RecordState.FINISHED, 0);
-    scan.addLoadedTo(ranges);
-    return ranges.build(start);
   }
 
   public void writeCommitted() {
@@ -667,13 +403,13 @@ public final class SharePartitionCore {
     committedStart = writtenStart;
     window.removeCommitted();
     storeSkippedOffsets();
-    mayHaveEligible = true;
+    records.setMayHaveEligible(true);
   }
 
   /// The write may or may not be stored, and the next one takes its place.
   public void writeFailed() {
     isWriting = false;
-    isChanged = true;
+    records.setChanged(true);
   }
 
   /// Whether the acknowledgements that wait for this write may be confirmed.
@@ -699,6 +435,9 @@ public final class SharePartitionCore {
             new DeadLetter(window.offset(slot), window.deliveries(slot), window.isRejected(slot)));
       }
     }
+    if (!rules.awaitsDeadLetter()) {
+      deadLettered(letters);
+    }
     return letters;
   }
 
@@ -709,8 +448,8 @@ public final class SharePartitionCore {
       if (slot < window.size()
           && window.offset(slot) == letter.offset()
           && window.state(slot) == RecordState.ARCHIVING) {
-        finish(slot);
-        count(ShareOutcome.DEAD_LETTERED, 1);
+        records.finish(slot);
+        records.count(ShareOutcome.DEAD_LETTERED, 1);
       }
     }
   }
@@ -731,7 +470,7 @@ public final class SharePartitionCore {
       if (!isInOrder
           || offset >= scan.offset()
           || isLocked != (owner != null && members.containsKey(owner))
-          || (window.hasDeadline(slot) && window.deadlineMillis(slot) < nextDeadlineMillis)) {
+          || (window.hasDeadline(slot) && window.deadlineMillis(slot) < nextDeadlineMillis())) {
         throw new IllegalStateException(
             "the record at offset %d is %s with owner %s, and the scan offset is %d"
                 .formatted(offset, window.state(slot), owner, scan.offset()));

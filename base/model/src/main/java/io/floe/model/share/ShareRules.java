@@ -21,6 +21,21 @@ public class ShareRules {
     return sessionWrite <= committedWrite;
   }
 
+  /// Where a loaded state begins.
+  protected long startOnLoad(long storedStartOffset) {
+    return storedStartOffset;
+  }
+
+  /// Whether records that were read may be sent. A deposed leader's may be accepted elsewhere.
+  protected boolean maySend(boolean isLeaderConfirmed) {
+    return isLeaderConfirmed;
+  }
+
+  /// Whether a record that is given up stays unfinished until its dead letter is committed.
+  protected boolean awaitsDeadLetter() {
+    return true;
+  }
+
   protected boolean holdsLock(LockOwner holder, LockOwner member) {
     return holder.session() == member.session();
   }

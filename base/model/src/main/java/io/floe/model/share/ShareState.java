@@ -24,6 +24,35 @@ public record ShareState(long startOffset, List<Range> ranges) {
   /// @param deliveryCount the deliveries that have ended; 0 for finished offsets
   public record Range(long firstOffset, long lastOffset, RecordState state, int deliveryCount) {}
 
+  /// What must be stored of a share partition now.
+  static ShareState of(ShareWindow window, ScanPosition scan, ShareRules rules) {
+    int slot = 0;
+    while (slot < window.size() && rules.mayPass(window.state(slot))) {
+      slot++;
+    }
+    long start = slot < window.size() ? window.offset(slot) : scan.offset();
+    Builder ranges = new Builder();
+    long next = start;
+    for (; slot < window.size(); slot++) {
+      RecordState state = window.state(slot);
+      if (state == RecordState.FINISHED) {
+        continue;
+      }
+      long offset = window.offset(slot);
+      ranges.add(next, offset - 1, RecordState.FINISHED, 0);
+      next = offset + 1;
+      int ended = window.deliveries(slot) - (state == RecordState.ACQUIRED ? 1 : 0);
+      if (state == RecordState.ARCHIVING) {
+        ranges.add(offset, offset, RecordState.ARCHIVING, ended);
+      } else if (ended > 0) {
+        ranges.add(offset, offset, RecordState.AVAILABLE, ended);
+      }
+    }
+    ranges.add(next, scan.offset() - 1, RecordState.FINISHED, 0);
+    scan.addLoadedTo(ranges);
+    return ranges.build(start);
+  }
+
   /// The finished offsets from the start offset on, without those in gaps. The coordinator stores
   /// this count in 32 bits, so a larger one is capped, and the lag is then too high.
   public int finishedCount(OffsetGaps gaps) {

@@ -22,6 +22,7 @@ import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -66,6 +67,22 @@ class ShareWindowTest {
     assertThat(partition.fetch(A)).containsExactly(0L, 1L);
     assertThatThrownBy(() -> configs().over().core.admit(partition.core.beginScan(3), 0))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void unscannedRecordsCountTowardAFetchsBytesOnlyAtALimit() {
+    TestPartition partition = configs().over("----");
+    partition.fetch(A, 1);
+    partition.append(Batches.of(4, "------"));
+    LongUnaryOperator bytesFrom = offset -> 10 * (partition.endOffset - offset);
+
+    assertThat(partition.core.eligible(5)).isEqualTo(new EligibleRecords(3, 1, 4));
+    assertThat(partition.core.eligible(5).sizeBytes(bytesFrom, 1_000)).isEqualTo(30);
+    assertThat(partition.core.eligible(3).sizeBytes(bytesFrom, 1_000)).isEqualTo(90);
+    assertThat(partition.core.eligible(5).sizeBytes(bytesFrom, 90)).isEqualTo(90);
+
+    partition.fetch(A);
+    assertThat(partition.core.eligible(5)).isNull();
   }
 
   @Test
@@ -252,22 +269,25 @@ class ShareWindowTest {
         configs().orderedByKey().unfinishedMax(limit).over("ab".repeat(limit));
     assertThat(partition.fetch(A)).hasSize(2);
 
-    assertThat(arrayBytes(partition.core, "window")).isEqualTo(35L * limit);
-    assertThat(arrayBytes(partition.core, "heldKeys")).isBetween(16L * limit, 32L * limit);
+    assertThat(arrayBytes(part(partition.core, "window"))).isEqualTo(35L * limit);
+    assertThat(arrayBytes(part(part(partition.core, "acquisitions"), "heldKeys")))
+        .isBetween(16L * limit, 32L * limit);
+  }
+
+  private static Object part(Object owner, String name) throws ReflectiveOperationException {
+    Field field = owner.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field.get(owner);
   }
 
   /// The elements of all arrays in one part of the core, with compressed references.
-  private static long arrayBytes(SharePartitionCore core, String name)
-      throws ReflectiveOperationException {
-    Field holder = SharePartitionCore.class.getDeclaredField(name);
-    holder.setAccessible(true);
+  private static long arrayBytes(Object part) throws ReflectiveOperationException {
     Map<Class<?>, Long> sizes = Map.of(long[].class, 8L, short[].class, 2L, byte[].class, 1L);
     long bytes = 0;
-    for (Field field : holder.getType().getDeclaredFields()) {
+    for (Field field : part.getClass().getDeclaredFields()) {
       if (field.getType().isArray()) {
         field.setAccessible(true);
-        bytes +=
-            sizes.getOrDefault(field.getType(), 4L) * Array.getLength(field.get(holder.get(core)));
+        bytes += sizes.getOrDefault(field.getType(), 4L) * Array.getLength(field.get(part));
       }
     }
     return bytes;

@@ -2,6 +2,7 @@ package io.floe.gateway.group;
 
 import io.floe.actors.log.LogService;
 import io.floe.api.admin.TopicSpec;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.log.Log;
 import io.floe.api.security.Access;
 import io.floe.api.transaction.Verifier;
@@ -17,13 +18,12 @@ import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.transaction.Marker;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicPartition;
@@ -69,13 +69,17 @@ import org.jspecify.annotations.Nullable;
 public final class ConsumerGroups implements AutoCloseable {
   private static final int LOADERS = 2;
 
+  /// A load or an export of a partition has one task at a time. One that is rejected fails, and is
+  /// repeated.
+  private static final int LOADS_WAITING_MAX = 10_000;
+
   private final LogService node;
   private final Log log;
   private final GroupSettings settings;
   private final GroupCoordinatorService service;
   private final OffsetsLog offsets;
-  private final ThreadPoolExecutor loaders;
-  private final CoordinatorThread thread = new CoordinatorThread();
+  private final Executor loaders;
+  private final CoordinatorThread thread;
   private final Metrics metrics = new Metrics();
   private final AtomicBoolean isDue = new AtomicBoolean();
   private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -105,15 +109,8 @@ public final class ConsumerGroups implements AutoCloseable {
     this.log = node.log();
     this.node = node;
     this.settings = settings;
-    loaders =
-        new ThreadPoolExecutor(
-            LOADERS,
-            LOADERS,
-            30,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            CoordinatorThread.daemons("floe-groups-load-"));
-    loaders.allowCoreThreadTimeOut(true);
+    loaders = jobs().pool("groups-load", LOADERS, LOADS_WAITING_MAX);
+    thread = new CoordinatorThread(jobs());
     offsetsTopic =
         new InternalTopic(
             log,
@@ -165,8 +162,8 @@ public final class ConsumerGroups implements AutoCloseable {
             node, ShareSettings.queues(settings, coordinator), shareStates, configs::queue);
     groups = new NodeGroups(node, this);
     transactional = new TransactionalOffsets(log, this, offsets);
-    cursors = WriterSide.start(log, node.peers(), new GroupCursorStore(log, groups));
-    cursorMoves = new CursorMoves(log, cursors);
+    cursors = WriterSide.start(log, node.peers(), jobs(), new GroupCursorStore(log, groups));
+    cursorMoves = new CursorMoves(log, cursors, jobs());
     cursorCommits = new CursorCommits(service);
     mirroredCommits = new MirroredCommits(log, service);
     pace = new HeartbeatPace(settings.rebalanceHeartbeatInterval(), System.nanoTime());
@@ -216,6 +213,11 @@ public final class ConsumerGroups implements AutoCloseable {
           TransactionResult.forId(marker.isCommit()),
           TransactionVersion.TV_UNKNOWN);
     }
+
+    @Override
+    public void schedule(Runnable task, long delayMillis) {
+      var _ = jobs().after("groups-transactions", Duration.ofMillis(delayMillis), task);
+    }
   }
 
   /// Starts the coordinator of a node that serves, and makes it the node's [LogService#groups()].
@@ -258,12 +260,16 @@ public final class ConsumerGroups implements AutoCloseable {
     return sharePartitions;
   }
 
+  Jobs jobs() {
+    return node.jobs();
+  }
+
   MirroredCommits mirroredCommits() {
     return mirroredCommits;
   }
 
   SharePersister persister() {
-    return new SharePersister(shareStates, stateTopic);
+    return new SharePersister(shareStates, stateTopic, jobs());
   }
 
   GroupConfigChanges configChanges() {
@@ -537,7 +543,6 @@ public final class ConsumerGroups implements AutoCloseable {
     }
     service.shutdown();
     offsets.close();
-    loaders.shutdownNow();
     metrics.close();
   }
 }

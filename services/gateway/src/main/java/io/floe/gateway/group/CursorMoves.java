@@ -1,5 +1,6 @@
 package io.floe.gateway.group;
 
+import io.floe.api.jobs.Jobs;
 import io.floe.api.log.MetadataView;
 import io.floe.gateway.walrus.GroupCursorStore;
 import io.floe.gateway.walrus.WriterSide;
@@ -29,10 +30,12 @@ final class CursorMoves {
 
   private final MetadataView log;
   private final WriterSide cursors;
+  private final Jobs jobs;
 
-  CursorMoves(MetadataView log, WriterSide cursors) {
+  CursorMoves(MetadataView log, WriterSide cursors, Jobs jobs) {
     this.log = log;
     this.cursors = cursors;
+    this.jobs = jobs;
   }
 
   /// Whether a commit is such an order. Those of members are not: Kafka's rules decide about them.
@@ -58,9 +61,8 @@ final class CursorMoves {
             new Move(
                 topic,
                 partition.partitionIndex(),
-                CompletableFuture.supplyAsync(
-                    () -> move(topic.name(), partition, deadlineNanos),
-                    Thread::startVirtualThread)));
+                jobs.run(
+                    "walrus-cursor-move", () -> move(topic.name(), partition, deadlineNanos))));
       }
     }
     return CompletableFuture.allOf(

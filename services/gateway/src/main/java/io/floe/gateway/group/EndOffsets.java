@@ -1,6 +1,7 @@
 package io.floe.gateway.group;
 
 import io.floe.actors.log.LogService;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.log.MetadataView;
 import io.floe.gateway.lag.Leaders;
 import io.floe.gateway.lag.LogRange;
@@ -25,10 +26,12 @@ final class EndOffsets implements PartitionMetadataClient {
 
   private final MetadataView log;
   private final Leaders leaders;
+  private final Jobs jobs;
 
   EndOffsets(LogService node) {
     log = node.log();
     leaders = new Leaders(node);
+    jobs = node.jobs();
   }
 
   @Override
@@ -45,9 +48,8 @@ final class EndOffsets implements PartitionMetadataClient {
       }
     }
     CompletableFuture<Map<PartitionId, LogRange>> ranges =
-        CompletableFuture.supplyAsync(
-            () -> leaders.ask(Lookup.TIMESTAMP_AT_OFFSET, lookups, BUDGET),
-            Thread::startVirtualThread);
+        jobs.run(
+            "share-end-offsets", () -> leaders.ask(Lookup.TIMESTAMP_AT_OFFSET, lookups, BUDGET));
     Map<TopicPartition, CompletableFuture<OffsetResponse>> responses = new HashMap<>();
     for (TopicPartition partition : partitions) {
       responses.put(partition, ranges.thenApply(found -> response(found.get(ids.get(partition)))));

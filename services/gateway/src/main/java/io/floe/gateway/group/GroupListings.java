@@ -76,7 +76,7 @@ final class GroupListings {
     if (shared == null
         || shared.isCompletedExceptionally()
         || (shared.isDone() && System.nanoTime() - shared.join().expiryNanos > 0)) {
-      shared = CompletableFuture.supplyAsync(() -> measure(budget), Thread::startVirtualThread);
+      shared = groups.jobs().run("group-listing", () -> measure(budget));
     }
     return shared.thenApply(Snapshot::listing);
   }

@@ -33,7 +33,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.kafka.common.requests.ApiError;
@@ -258,8 +257,7 @@ final class NodeGroupAdmin implements GroupAdmin {
   }
 
   private <T> CompletionStage<T> run(Function<MetadataState, T> operation) {
-    return CompletableFuture.supplyAsync(
-        () -> operation.apply(log.metadata()), Thread::startVirtualThread);
+    return groups.jobs().run("group-admin", () -> operation.apply(log.metadata()));
   }
 
   private void apply(boolean isDryRun, Runnable change) {

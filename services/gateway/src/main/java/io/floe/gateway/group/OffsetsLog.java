@@ -291,6 +291,8 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
 
   @Override
   public void close() {
+    // So that a load which is still running begins no leadership.
+    elected.clear();
     leaderships.values().forEach(CoordinatorLeadership::end);
     leaderships.clear();
   }

@@ -10,6 +10,7 @@ import io.floe.model.transaction.Marker;
 import io.floe.model.transaction.ProducerIdentity;
 import io.floe.model.transaction.Resolution;
 import io.floe.model.transaction.TransactionError;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -50,9 +51,8 @@ final class OpenTransactions {
       return System.nanoTime();
     }
 
-    default void schedule(Runnable task, long delayMillis) {
-      CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS).execute(task);
-    }
+    /// A node that stops may drop the task.
+    void schedule(Runnable task, long delayMillis);
   }
 
   private record Verified(Question question, short epoch, int number) {}
@@ -63,6 +63,9 @@ final class OpenTransactions {
 
   /// Weak, because the runtime drops the guard of a commit that the group refuses.
   private final Map<VerificationGuard, Verified> verified = new WeakHashMap<>();
+
+  /// Of the verifications that wait for their next attempt.
+  private final List<CompletableFuture<Boolean>> pauses = new ArrayList<>();
 
   private boolean isTicking;
   private boolean isClosed;
@@ -78,8 +81,14 @@ final class OpenTransactions {
     tickLater();
   }
 
-  synchronized void close() {
-    isClosed = true;
+  /// Ends the timer, and fails the verifications that wait for their next attempt.
+  void close() {
+    List<CompletableFuture<Boolean>> ended;
+    synchronized (this) {
+      isClosed = true;
+      ended = List.copyOf(pauses);
+    }
+    ended.forEach(pause -> pause.complete(false));
   }
 
   /// Fails with [TransactionException].
@@ -106,11 +115,26 @@ final class OpenTransactions {
                   || node.nanoTime() - deadlineNanos > 0) {
                 return CompletableFuture.failedFuture(failure);
               }
-              CompletableFuture<Boolean> paused = new CompletableFuture<>();
-              node.schedule(() -> paused.complete(true), pauseMillis);
               long nextMillis = Math.min(2 * pauseMillis, VERIFY_PAUSE_MILLIS_MAX);
-              return paused.thenCompose(_ -> verify(write, producer, deadlineNanos, nextMillis));
+              return pause(pauseMillis)
+                  .thenCompose(
+                      isOpen ->
+                          isOpen
+                              ? verify(write, producer, deadlineNanos, nextMillis)
+                              : CompletableFuture.failedFuture(failure));
             });
+  }
+
+  /// Completes with false if this is closed first.
+  private synchronized CompletableFuture<Boolean> pause(long millis) {
+    if (isClosed) {
+      return CompletableFuture.completedFuture(false);
+    }
+    CompletableFuture<Boolean> pause = new CompletableFuture<>();
+    pauses.removeIf(CompletableFuture::isDone);
+    pauses.add(pause);
+    node.schedule(() -> pause.complete(true), millis);
+    return pause;
   }
 
   private static boolean isConcurrent(Throwable failure) {

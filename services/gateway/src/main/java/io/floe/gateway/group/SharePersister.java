@@ -1,5 +1,6 @@
 package io.floe.gateway.group;
 
+import io.floe.api.jobs.Jobs;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.TopicNames;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
@@ -50,15 +52,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: any thread; nothing blocks.
 final class SharePersister implements Persister {
-  private static final long RETRY_MILLIS = 50;
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long RETRYING_NANOS = TimeUnit.SECONDS.toNanos(8);
 
   private final ShareStates states;
   private final InternalTopic stateTopic;
+  private final Jobs jobs;
 
-  SharePersister(ShareStates states, InternalTopic stateTopic) {
+  SharePersister(ShareStates states, InternalTopic stateTopic, Jobs jobs) {
     this.states = states;
     this.stateTopic = stateTopic;
+    this.jobs = jobs;
   }
 
   @Override
@@ -241,7 +245,7 @@ final class SharePersister implements Persister {
         .toList();
   }
 
-  private static <R extends PartitionInfoData> CompletableFuture<List<TopicData<R>>> repeat(
+  private <R extends PartitionInfoData> CompletableFuture<List<TopicData<R>>> repeat(
       Supplier<CompletableFuture<List<TopicData<R>>>> attempt,
       ToIntFunction<R> errorOf,
       long deadlineNanos) {
@@ -252,17 +256,24 @@ final class SharePersister implements Persister {
         .thenApply(topics -> requireAnswered(topics, errorOf))
         .exceptionallyCompose(
             failure ->
-                System.nanoTime() - deadlineNanos > 0
+                System.nanoTime() - deadlineNanos > 0 || jobs.isClosed()
                     ? CompletableFuture.failedFuture(
                         Errors.COORDINATOR_NOT_AVAILABLE.exception(
                             "a share coordinator is unavailable: "
                                 + Objects.requireNonNullElse(
                                     Errors.maybeUnwrapException(failure).getMessage(),
                                     "it did not respond")))
-                    : CompletableFuture.runAsync(
-                            () -> {},
-                            CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS))
-                        .thenCompose(_ -> repeat(attempt, errorOf, deadlineNanos)));
+                    : pause().thenCompose(_ -> repeat(attempt, errorOf, deadlineNanos)));
+  }
+
+  /// Not [Jobs#after], which would leave the result incomplete when the node stops.
+  private CompletableFuture<Boolean> pause() {
+    return jobs.run(
+        "share-persister",
+        () -> {
+          LockSupport.parkNanos(RETRY_NANOS);
+          return true;
+        });
   }
 
   private static <R extends PartitionInfoData> List<TopicData<R>> requireAnswered(

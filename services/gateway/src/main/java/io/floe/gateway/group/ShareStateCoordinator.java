@@ -118,6 +118,11 @@ final class ShareStateCoordinator implements AutoCloseable {
     public CompletableFuture<Void> complete(PartitionId partition, Marker marker) {
       throw new IllegalStateException("share state is not written in transactions");
     }
+
+    @Override
+    public void schedule(Runnable task, long delayMillis) {
+      throw new IllegalStateException("share state is not written in transactions");
+    }
   }
 
   /// Decodes a record for a load, and notes the states that were created and not written since.

@@ -2,6 +2,7 @@ package io.floe.gateway.kafka;
 
 import io.floe.actors.log.LogService;
 import io.floe.api.admin.Admin;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.limits.Limit;
 import io.floe.api.log.Log;
 import io.floe.api.metrics.RequestMetrics;
@@ -46,6 +47,7 @@ import io.floe.gateway.kafka.transaction.TransactionAdminRequests;
 import io.floe.gateway.kafka.transaction.TransactionRequests;
 import io.floe.gateway.network.Answer;
 import io.floe.gateway.network.Exchange;
+import io.floe.gateway.network.NetworkSettings;
 import io.floe.gateway.network.RequestHandler;
 import io.floe.gateway.network.ResponseMemory;
 import io.floe.gateway.network.SocketServer;
@@ -56,14 +58,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -143,12 +139,13 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
   private final int otherRequestBytesMax;
   private final Log log;
   private final Access access;
-  private final ThreadPoolExecutor readers;
-  private final ExecutorService validators =
-      Executors.newFixedThreadPool(SharedReaders.CONCURRENCY, daemons("floe-kafka-validate-"));
-  private final ExecutorService compressors =
-      Executors.newFixedThreadPool(SharedReaders.CONCURRENCY, daemons("floe-kafka-compress-"));
-  private final ScheduledThreadPoolExecutor timer;
+
+  /// Not a job: every waiting fetch sets a timeout, and a share fetch repeats its attempts here.
+  /// [Jobs#after] would start a thread for each of those. The first waiting fetch starts it.
+  private final ScheduledThreadPoolExecutor timer =
+      new ScheduledThreadPoolExecutor(
+          1, Thread.ofPlatform().daemon().name("floe-kafka-timer").factory());
+
   private final LeaderWaits leaderWaits;
   private final ProduceRequests produce;
   private final ProducerIdRequests producerIds;
@@ -201,22 +198,22 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     access = node.security().access();
     this.coordinator = coordinator;
     otherRequestBytesMax = settings.otherRequestBytesMax();
-    readers =
-        new ThreadPoolExecutor(
-            settings.readThreads(),
-            settings.readThreads(),
-            30,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            daemons("floe-kafka-read-"));
-    readers.allowCoreThreadTimeOut(true);
-    timer = new ScheduledThreadPoolExecutor(1, daemons("floe-kafka-timer-"));
+    Jobs jobs = node.jobs();
+    // Room for a task of every request in flight, and as many again of closed connections.
+    NetworkSettings network = settings.network();
+    int queueMax =
+        Math.clamp(
+            2L * network.connectionsMax() * network.inFlightRequestsMax(), 1, Integer.MAX_VALUE);
+    Executor readers = jobs.pool("kafka-read", settings.readThreads(), queueMax);
+    Executor validators = jobs.pool("kafka-validate", SharedReaders.CONCURRENCY, queueMax);
+    Executor compressors = jobs.pool("kafka-compress", SharedReaders.CONCURRENCY, queueMax);
     // Nearly every fetch cancels its timeout: kept until they expire they would pile up.
     timer.setRemoveOnCancelPolicy(true);
-    leaderWaits = new LeaderWaits(log, settings.leaderWaitMax(), timer, System::nanoTime);
+    leaderWaits = new LeaderWaits(log, settings.leaderWaitMax(), jobs, System::nanoTime);
     produce = new ProduceRequests(log, leaderWaits, settings, validators, compressors);
     producerIds = new ProducerIdRequests(log);
-    fetch = new FetchRequests(log, leaderWaits, access, settings, responseMemory, readers, timer);
+    fetch =
+        new FetchRequests(log, leaderWaits, access, settings, responseMemory, readers, timer, jobs);
     offsets = new OffsetRequests(log, readers);
     topics = new TopicRequests(log, admin, settings, coordinator, node.security().quotas());
     metadata = new MetadataRequests(log, leaderWaits, admin, settings, topics);
@@ -233,7 +230,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     topicPartitions = new TopicPartitionsRequests(log, admin);
     cluster = new ClusterRequests(log, admin);
     logDirs = new LogDirsRequests(log, admin, readers);
-    partitionAdmin = new PartitionAdminRequests(log, admin, readers);
+    partitionAdmin = new PartitionAdminRequests(log, admin, readers, jobs);
     configResources = new ConfigResourceRequests(log);
     routes = new RouteTunnel(node, otherRequestBytesMax);
     configs =
@@ -250,15 +247,6 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     deleteRecords = new DeleteRecordsRequests(log, admin);
   }
 
-  private static ThreadFactory daemons(String prefix) {
-    AtomicInteger next = new AtomicInteger();
-    return task -> {
-      Thread thread = new Thread(task, prefix + next.getAndIncrement());
-      thread.setDaemon(true);
-      return thread;
-    };
-  }
-
   /// Answers the requests that wait for a leader, for data or for a rebalance, and lets none wait
   /// any more.
   public void beginShutdown() {
@@ -271,9 +259,6 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
   @Override
   public void close() {
     timer.shutdownNow();
-    readers.shutdown();
-    validators.shutdown();
-    compressors.shutdown();
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.floe.gateway.share;
 
-import io.floe.api.group.Groups;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.share.AcquiredRecords;
 import io.floe.api.share.Backlog;
@@ -13,19 +12,16 @@ import io.floe.model.metadata.OffsetGaps;
 import io.floe.model.share.AcknowledgeResult;
 import io.floe.model.share.Acknowledgement;
 import io.floe.model.share.AcquiredRange;
-import io.floe.model.share.DeadLetter;
 import io.floe.model.share.Delivery;
+import io.floe.model.share.EligibleRecords;
 import io.floe.model.share.LockOwner;
 import io.floe.model.share.RecordState;
-import io.floe.model.share.ScannedRecords;
 import io.floe.model.share.ShareOutcome;
 import io.floe.model.share.SharePartitionCore;
 import io.floe.model.share.ShareRules;
 import io.floe.model.share.ShareState;
 import io.floe.model.share.ShareStatus;
-import io.floe.model.transaction.Isolation;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,19 +41,11 @@ import org.jspecify.annotations.Nullable;
 /// and another instance takes its place.
 ///
 /// Every change goes through [#update], which applies it under the monitor and then starts, outside
-/// the monitor, whatever has become due.
+/// the monitor, whatever has become due. The monitor also guards the parts: [ShareScanner],
+/// [Waiters], [PendingAcknowledgements] and [DeadLetterQueue].
 ///
 /// Thread-safety: any thread; nothing blocks.
 final class SharePartition {
-  private static final int DEAD_LETTERS_MAX = 500;
-  private static final long ACKNOWLEDGE_TIMEOUT_MILLIS = (Groups.CALL_TIMEOUT_SECONDS - 2) * 1_000L;
-
-  /// A log may announce records that it cannot return yet. After so many such scans, the next
-  /// waits.
-  private static final int EMPTY_SCANS_MAX = 8;
-
-  private static final long EMPTY_SCAN_PAUSE_MILLIS = 10;
-
   /// A read may wait for another node or the object store. By now a default lock has expired.
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
@@ -75,31 +63,18 @@ final class SharePartition {
   private final Waiters waiters = new Waiters(this, this::hasNews, this::mayWake);
   private final Problems problems = new Problems();
   private final Set<LockOwner> members = new LinkedHashSet<>();
-  private final ArrayDeque<Unconfirmed> unconfirmed = new ArrayDeque<>();
+  private final PendingAcknowledgements pending = new PendingAcknowledgements();
+  private final ShareScanner scanner;
+  private final DeadLetterQueue deadLetters;
   private QueueConfig config;
   private @Nullable SharePartitionCore core;
   private int stateEpoch;
   private volatile @Nullable ShareException closed;
   private boolean isLoading;
-  private @Nullable CompletableFuture<Integer> scan;
-  private int emptyScans;
-
-  /// False while the log is known to have nothing at the scan offset.
-  private boolean isLogAhead = true;
-
-  private PartitionLog.@Nullable Wait logWait;
-  private boolean mayHaveDeadLetters;
-  private boolean isWritingDeadLetters;
-
-  /// Above 0 while the dead letters after an unreadable record are written.
-  private long deadLettersFrom;
-
   private boolean hasFailedDeliveries;
   private @Nullable Future<?> timer;
   private long timerMillis = SharePartitionCore.NEVER;
   private long usedMillis = ShareRuntime.nowMillis();
-
-  private record Unconfirmed(long write, long sinceMillis, CompletableFuture<Void> result) {}
 
   SharePartition(
       ShareKey key,
@@ -114,6 +89,8 @@ final class SharePartition {
     this.counter = counter;
     epoch = log.epoch();
     reader = new ShareReader(log, runtime.readers(), READ_TIMEOUT);
+    scanner = new ShareScanner(this, log, reader, problems, runtime);
+    deadLetters = new DeadLetterQueue(this, reader, problems, runtime.deadLetters());
     config = runtime.configs().apply(key.groupId());
   }
 
@@ -173,7 +150,7 @@ final class SharePartition {
     return closed != null
         || (core != null
             && !problems.isPaused(Kind.READ)
-            && (core.eligibleCount(1) > 0 || (isLogAhead && scan == null && core.hasRoom())));
+            && (core.eligibleCount(1) > 0 || (scanner.isDue() && core.hasRoom())));
   }
 
   private boolean mayWake(LockOwner member) {
@@ -188,143 +165,32 @@ final class SharePartition {
 
   CompletableFuture<AcquiredRecords> acquire(
       LockOwner member, int recordsMax, boolean completesBatch, int bytesMax) {
-    return fillWindow(member, recordsMax, bytesMax)
+    return scanner
+        .fillWindow(member, recordsMax, bytesMax)
         .thenCompose(_ -> deliver(member, recordsMax, completesBatch, bytesMax));
   }
 
   CompletableFuture<Backlog> backlog(LockOwner member, int recordsMax, int bytesMax) {
-    return fillWindow(member, recordsMax, bytesMax)
-        .thenApply(
-            _ -> {
-              int records;
-              long offset;
-              long endOffset;
-              synchronized (this) {
-                if (core == null || !mayAcquire(member)) {
-                  return Backlog.NONE;
-                }
-                records = core.eligibleCount(recordsMax);
-                offset = core.firstEligibleOffset();
-                endOffset = records < recordsMax && core.hasRoom() ? core.scanOffset() : -1;
-              }
-              return records == 0
-                  ? Backlog.NONE
-                  : new Backlog(records, bytesBelow(offset, endOffset, bytesMax));
-            });
+    return scanner
+        .fillWindow(member, recordsMax, bytesMax)
+        .thenApply(_ -> measure(member, recordsMax, bytesMax));
   }
 
-  /// Leaves out what was appended since the last scan. The count of records lacks those, so a fetch
-  /// would end its wait for bytes that it then does not acquire.
-  ///
-  /// @param endOffset -1 to count the whole log, because a limit of records is reached
-  private long bytesBelow(long offset, long endOffset, int bytesMax) {
-    long bytes = log.readableBytes(offset, bytesMax);
-    return endOffset < 0 || bytes >= bytesMax
-        ? bytes
-        : Math.max(0, bytes - log.readableBytes(endOffset, bytesMax));
-  }
-
-  /// Scans until the window has enough records or can get no more, or so many bytes are scanned. A
-  /// single read ends at a segment's end, and its size is only an estimate.
-  private CompletableFuture<Void> fillWindow(LockOwner member, int recordsMax, long bytesMax) {
-    CompletableFuture<Integer> scanned = scanFor(member, recordsMax);
-    return scanned == null
-        ? CompletableFuture.completedFuture(null)
-        : scanned.thenCompose(
-            bytes ->
-                bytes == 0 || bytes >= bytesMax
-                    ? CompletableFuture.completedFuture(null)
-                    : fillWindow(member, recordsMax, bytesMax - bytes));
-  }
-
-  /// Starts or joins a scan, unless the window has enough records or can get no more.
-  ///
-  /// @return the bytes that were read; 0 after a failure
-  private @Nullable CompletableFuture<Integer> scanFor(LockOwner member, int recordsMax) {
-    long endOffset = log.highWatermark();
-    CompletableFuture<Integer> done;
-    ScannedRecords records;
-    Isolation isolation;
+  private Backlog measure(LockOwner member, int recordsMax, int bytesMax) {
+    EligibleRecords eligible;
     synchronized (this) {
-      if (core == null
-          || !mayAcquire(member)
-          || !isLogAhead
-          || !core.hasRoom()
-          || core.eligibleCount(recordsMax) >= recordsMax) {
-        return null;
-      }
-      if (scan != null) {
-        return scan;
-      }
-      done = new CompletableFuture<>();
-      scan = done;
-      records = core.beginScan(endOffset);
-      isolation = config.isolation();
+      eligible = mayAcquire(member) ? loaded().eligible(recordsMax) : null;
     }
-    var _ =
-        reader
-            .scan(records, isolation)
-            .whenComplete(
-                (bytes, failure) ->
-                    onScanned(
-                        records,
-                        isolation,
-                        failure,
-                        () -> done.complete(failure == null ? bytes : 0)));
-    return done;
+    return eligible == null
+        ? Backlog.NONE
+        : new Backlog(
+            eligible.count(),
+            eligible.sizeBytes(offset -> log.readableBytes(offset, bytesMax), bytesMax));
   }
 
-  private boolean mayAcquire(LockOwner member) {
+  /// True only once the state is loaded. Call it under the monitor.
+  boolean mayAcquire(LockOwner member) {
     return closed == null && mayWake(member) && !problems.isPaused(Kind.READ);
-  }
-
-  private void onScanned(
-      ScannedRecords records, Isolation isolation, @Nullable Throwable failure, Runnable done) {
-    long logStart = log.logStartOffset();
-    long logEnd =
-        isolation == Isolation.READ_COMMITTED ? log.lastStableOffset() : log.highWatermark();
-    update(
-        actions -> {
-          long now = ShareRuntime.nowMillis();
-          SharePartitionCore loaded = loaded();
-          scan = null;
-          loaded.admit(records, now);
-          loaded.logStartsAt(logStart, gaps());
-          long offset = loaded.scanOffset();
-          boolean isEmpty = offset == records.fromOffset();
-          emptyScans = isEmpty ? emptyScans + 1 : 0;
-          // Records before the damage are delivered first.
-          if (failure != null && isEmpty && loaded.eligibleCount(1) == 0) {
-            problems.failed(Kind.READ, Problem.describe(failure), now);
-          } else if (failure == null && (isEmpty || offset >= logEnd)) {
-            problems.succeeded(Kind.READ);
-            isLogAhead = false;
-            actions.add(() -> awaitLog(offset, isolation));
-            if (emptyScans > EMPTY_SCANS_MAX) {
-              problems.pause(Kind.READ, now + EMPTY_SCAN_PAUSE_MILLIS);
-              emptyScans = 0;
-            }
-          }
-          actions.add(done);
-        });
-    done.run();
-  }
-
-  private void awaitLog(long offset, Isolation isolation) {
-    // The log may call with its own lock held, and a woken fetch calls the log.
-    Runnable wake = () -> runtime.run(() -> update(_ -> isLogAhead = true), 0);
-    PartitionLog.Wait wait =
-        isolation == Isolation.READ_COMMITTED
-            ? log.awaitStableBeyond(offset, wake)
-            : log.awaitBeyond(offset, wake);
-    synchronized (this) {
-      if (closed == null) {
-        // Two registrations can only race if the first has fired, and then the log is ahead.
-        logWait = wait;
-        return;
-      }
-    }
-    wait.close();
   }
 
   private CompletableFuture<AcquiredRecords> deliver(
@@ -332,8 +198,9 @@ final class SharePartition {
     Delivery delivery;
     synchronized (this) {
       delivery =
-          core != null && mayAcquire(member)
-              ? core.acquire(member, recordsMax, completesBatch, bytesMax, ShareRuntime.nowMillis())
+          mayAcquire(member)
+              ? loaded()
+                  .acquire(member, recordsMax, completesBatch, bytesMax, ShareRuntime.nowMillis())
               : null;
     }
     if (delivery == null) {
@@ -387,8 +254,7 @@ final class SharePartition {
               switch (outcome) {
                 case AcknowledgeResult.Applied(long write) when loaded().isCommitted(write) ->
                     actions.add(() -> result.complete(null));
-                case AcknowledgeResult.Applied(long write) ->
-                    unconfirmed.add(new Unconfirmed(write, now, result));
+                case AcknowledgeResult.Applied(long write) -> pending.add(write, now, result);
                 case AcknowledgeResult.Malformed(String message) ->
                     actions.add(fail(result, ShareError.INVALID_REQUEST, message));
                 case AcknowledgeResult.NotHeld(String message) ->
@@ -404,14 +270,20 @@ final class SharePartition {
 
   // ---- driving the core
 
-  private SharePartitionCore loaded() {
+  /// Call it under the monitor.
+  QueueConfig config() {
+    return config;
+  }
+
+  /// Call it under the monitor, once the state is loaded.
+  SharePartitionCore loaded() {
     return Objects.requireNonNull(core);
   }
 
   /// Applies a change, which may add actions that must run outside the monitor.
   ///
   /// @return false if the instance was closed, and nothing was done
-  private boolean update(Consumer<List<Runnable>> change) {
+  boolean update(Consumer<List<Runnable>> change) {
     List<Runnable> actions = new ArrayList<>();
     synchronized (this) {
       if (closed != null) {
@@ -441,7 +313,7 @@ final class SharePartition {
         int writtenEpoch = stateEpoch;
         actions.addFirst(() -> write(writtenEpoch, state));
       }
-      beginDeadLetters(core, actions);
+      deadLetters.advance(core, config, actions);
       deadlineMillis = core.nextDeadlineMillis();
     }
     deadlineMillis = Math.min(deadlineMillis, problems.nextDeadlineMillis());
@@ -517,7 +389,7 @@ final class SharePartition {
     }
   }
 
-  private OffsetGaps gaps() {
+  OffsetGaps gaps() {
     return OffsetGaps.of(runtime.metadata().get().partition(key.partition()));
   }
 
@@ -556,69 +428,9 @@ final class SharePartition {
     hasFailedDeliveries = false;
     for (ShareState.Range range : state.ranges()) {
       hasFailedDeliveries |= range.state() == RecordState.AVAILABLE;
-      mayHaveDeadLetters |= range.state() == RecordState.ARCHIVING;
     }
-    while (!unconfirmed.isEmpty() && loaded().isCommitted(unconfirmed.element().write())) {
-      CompletableFuture<Void> result = unconfirmed.remove().result();
-      actions.add(() -> result.complete(null));
-    }
-  }
-
-  private void beginDeadLetters(SharePartitionCore loaded, List<Runnable> actions) {
-    if (!mayHaveDeadLetters || isWritingDeadLetters || problems.isPaused(Kind.DEAD_LETTERS)) {
-      return;
-    }
-    List<DeadLetter> letters = loaded.deadLetters(deadLettersFrom, DEAD_LETTERS_MAX);
-    if (letters.isEmpty()) {
-      mayHaveDeadLetters = deadLettersFrom > 0;
-      endDeadLetterPass();
-      return;
-    }
-    isWritingDeadLetters = true;
-    QueueConfig current = config;
-    actions.add(() -> writeDeadLetters(current, letters));
-  }
-
-  private void writeDeadLetters(QueueConfig current, List<DeadLetter> letters) {
-    var _ =
-        runtime
-            .deadLetters()
-            .write(key, topic, reader, current, letters)
-            .whenComplete(
-                (written, failure) ->
-                    update(
-                        _ -> {
-                          isWritingDeadLetters = false;
-                          if (failure == null) {
-                            onDeadLettersWritten(written);
-                          } else {
-                            problems.failed(
-                                Kind.DEAD_LETTERS,
-                                Problem.describe(failure),
-                                ShareRuntime.nowMillis());
-                          }
-                        }));
-  }
-
-  private void onDeadLettersWritten(DeadLetters.Written written) {
-    loaded().deadLettered(written.letters());
-    ShareReader.Unreadable unreadable = written.unreadable();
-    if (unreadable == null) {
-      endDeadLetterPass();
-    } else {
-      deadLettersFrom = unreadable.nextOffset();
-      problems.report(Kind.DEAD_LETTERS, Problem.describe(unreadable), ShareRuntime.nowMillis());
-    }
-  }
-
-  /// The problem lasts while records were passed over, and those are tried again after a pause.
-  private void endDeadLetterPass() {
-    if (deadLettersFrom == 0) {
-      problems.succeeded(Kind.DEAD_LETTERS);
-    } else {
-      deadLettersFrom = 0;
-      problems.pause(Kind.DEAD_LETTERS, ShareRuntime.nowMillis() + Kind.DEAD_LETTERS.pauseMillis);
-    }
+    deadLetters.onCommitted(state);
+    pending.confirm(loaded(), actions);
   }
 
   // ---- housekeeping
@@ -630,10 +442,7 @@ final class SharePartition {
     update(
         actions -> {
           long now = ShareRuntime.nowMillis();
-          while (!unconfirmed.isEmpty()
-              && now - unconfirmed.element().sinceMillis() > ACKNOWLEDGE_TIMEOUT_MILLIS) {
-            actions.add(unknown(unconfirmed.remove(), "the group's coordinator did not answer"));
-          }
+          pending.expire(now, actions);
           if (!configure(current)) {
             close(reloaded("the group's order or isolation level has changed"), actions);
           } else if (isUnused(now)) {
@@ -682,18 +491,8 @@ final class SharePartition {
   private void close(ShareException cause, List<Runnable> actions) {
     closed = cause;
     cancelTimer();
-    if (logWait != null) {
-      actions.add(logWait::close);
-    }
-    unconfirmed.forEach(each -> actions.add(unknown(each, String.valueOf(cause.getMessage()))));
-    unconfirmed.clear();
-  }
-
-  private static Runnable unknown(Unconfirmed acknowledgement, String reason) {
-    return fail(
-        acknowledgement.result(),
-        ShareError.OUTCOME_UNKNOWN,
-        "the acknowledgement may or may not take effect: " + reason);
+    scanner.close(actions);
+    pending.close(cause, actions);
   }
 
   synchronized List<Problem> problems() {

@@ -3,6 +3,9 @@ package io.floe.gateway.share;
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.group.ShareGroups;
+import io.floe.api.jobs.Job;
+import io.floe.api.jobs.Jobs;
+import io.floe.api.jobs.Pace;
 import io.floe.api.limits.Limit;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
@@ -17,17 +20,15 @@ import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.share.LockOwner;
 import io.floe.model.share.ShareStatus;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -38,18 +39,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: any thread; nothing blocks.
 public final class SharePartitions implements AutoCloseable {
-  private static final long MAINTENANCE_MILLIS = 1_000;
+  private static final Pace MAINTENANCE = Pace.every(Duration.ofSeconds(1)).delayed();
+
+  /// Of each pool. A read that is rejected fails, and its partition repeats it after a pause.
+  private static final int QUEUE_MAX = 100_000;
 
   private final Log log;
   private final QueueSettings settings;
-  private final ThreadPoolExecutor readers;
-  private final ScheduledThreadPoolExecutor timer;
   private final ShareRuntime runtime;
   private final Map<ShareKey, SharePartition> partitions = new ConcurrentHashMap<>();
   private final ShareMonitor monitor;
   private final AtomicInteger sessions = new AtomicInteger();
   private final AtomicLong lastSession = new AtomicLong();
-  private final AtomicBoolean isMaintenanceDue = new AtomicBoolean();
+  private volatile @Nullable Job maintenance;
   private volatile boolean isClosed;
 
   /// Starts to take dead letters from other nodes.
@@ -62,22 +64,11 @@ public final class SharePartitions implements AutoCloseable {
       Function<String, QueueConfig> configs) {
     this.log = node.log();
     this.settings = settings;
-    int threads = SharedReaders.CONCURRENCY;
-    readers =
-        new ThreadPoolExecutor(
-            threads,
-            threads,
-            30,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            Thread.ofPlatform().daemon().name("floe-share-read-", 0).factory());
-    readers.allowCoreThreadTimeOut(true);
-    timer =
-        new ScheduledThreadPoolExecutor(
-            1, Thread.ofPlatform().daemon().name("floe-share-timer").factory());
-    timer.setRemoveOnCancelPolicy(true);
+    Jobs jobs = node.jobs();
+    Executor readers = jobs.pool("share-read", SharedReaders.CONCURRENCY, QUEUE_MAX);
+    Executor wakes = jobs.pool("share-wake", 1, QUEUE_MAX);
     DeadLetters deadLetters = new DeadLetters(node, settings, readers);
-    runtime = new ShareRuntime(log::metadata, store, deadLetters, configs, readers, timer);
+    runtime = new ShareRuntime(log::metadata, store, deadLetters, configs, readers, wakes, jobs);
     monitor = new ShareMonitor(partitions.values(), sessions::get);
     deadLetters.serve();
     node.metrics().register(monitor);
@@ -107,7 +98,7 @@ public final class SharePartitions implements AutoCloseable {
     }
     long number = lastSession.incrementAndGet();
     if (number == 1) {
-      maintainPeriodically();
+      startMaintenance();
     }
     boolean isTool = caller.clientId().endsWith(ShareGroups.TOOL_CLIENT_ID);
     return new LocalShareSession(this, groupId, new LockOwner(number, memberId, isTool));
@@ -193,29 +184,27 @@ public final class SharePartitions implements AutoCloseable {
       return CompletableFuture.completedFuture(Optional.of(QueueStatus.notLoaded(problem)));
     }
     List<Long> offsets = records.blockers().stream().map(ShareStatus.Blocker::offset).toList();
-    return CompletableFuture.supplyAsync(() -> partition.keys(offsets), Thread::startVirtualThread)
+    return runtime
+        .jobs()
+        .run("share-status", () -> partition.keys(offsets))
         .completeOnTimeout(Map.of(), 500, TimeUnit.MILLISECONDS)
         .thenApply(keys -> Optional.of(new QueueStatus(records, keys, problem)));
   }
 
-  private void maintainPeriodically() {
-    runtime.run(
-        () -> {
-          maintainPeriodically();
-          maintain();
-          monitor.check();
-        },
-        MAINTENANCE_MILLIS);
+  private synchronized void startMaintenance() {
+    if (!isClosed) {
+      maintenance = runtime.jobs().repeat("share-maintenance", MAINTENANCE, this::maintain);
+    }
   }
 
   private void maintainSoon() {
-    if (!partitions.isEmpty() && !isMaintenanceDue.getAndSet(true)) {
-      runtime.run(this::maintain, 0);
+    Job job = maintenance;
+    if (job != null && !partitions.isEmpty()) {
+      job.wake();
     }
   }
 
   private void maintain() {
-    isMaintenanceDue.set(false);
     for (SharePartition partition : partitions.values()) {
       PartitionId id = partition.key().partition();
       ShareException refusal = whyNotServed(id);
@@ -226,14 +215,18 @@ public final class SharePartitions implements AutoCloseable {
       }
     }
     partitions.values().removeIf(partition -> partition.closed() != null);
+    monitor.check();
   }
 
   /// Ends all waits. The next leader makes the locked records available.
   @Override
   public void close() {
-    isClosed = true;
+    synchronized (this) {
+      isClosed = true;
+      if (maintenance != null) {
+        maintenance.close();
+      }
+    }
     partitions.values().forEach(partition -> partition.close(notLeader()));
-    timer.shutdownNow();
-    readers.shutdown();
   }
 }

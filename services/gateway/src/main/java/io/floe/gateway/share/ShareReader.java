@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -241,7 +242,21 @@ final class ShareReader {
           CompletableFuture<LogRead> read = log.read(offset, bytesMax, isolation);
           return read.isDone()
               ? read.thenAccept(closing)
-              : inTime(read, LogRead::discard).thenAcceptAsync(closing, readers);
+              : acceptOnReader(inTime(read, LogRead::discard), closing);
+        });
+  }
+
+  private CompletableFuture<Void> acceptOnReader(
+      CompletableFuture<LogRead> read, Consumer<LogRead> closing) {
+    return read.thenAcceptAsync(
+        closing,
+        task -> {
+          try {
+            readers.execute(task);
+          } catch (RejectedExecutionException e) {
+            read.join().discard();
+            throw e;
+          }
         });
   }
 

@@ -1,27 +1,27 @@
 package io.floe.gateway.share;
 
-import io.floe.model.ScheduledTasks;
+import io.floe.api.jobs.Jobs;
 import io.floe.model.metadata.MetadataState;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// What the share partitions of a node have in common.
 ///
 /// @param configs the present configs of a group
 /// @param readers threads that may wait for the disk
+/// @param wakes one thread for tasks that are due at once, which may follow every append
 record ShareRuntime(
     Supplier<MetadataState> metadata,
     StateStore store,
     DeadLetters deadLetters,
     Function<String, QueueConfig> configs,
     Executor readers,
-    ScheduledExecutorService timer) {
+    Executor wakes,
+    Jobs jobs) {
   private static final long ORIGIN_NANOS = System.nanoTime();
 
   /// The monotonic clock of locks and delays.
@@ -29,18 +29,17 @@ record ShareRuntime(
     return (System.nanoTime() - ORIGIN_NANOS) / 1_000_000;
   }
 
-  /// As [#schedule], for a task that is never cancelled.
-  void run(Runnable task, long delayMillis) {
-    var _ = schedule(task, delayMillis);
+  /// Runs a task that does not block on another thread, unless the node is stopping.
+  void runSoon(Runnable task) {
+    try {
+      wakes.execute(task);
+    } catch (RejectedExecutionException _) {
+      var _ = schedule(task, 0);
+    }
   }
 
-  /// Null if the node is stopping, and the task never runs.
-  @Nullable Future<?> schedule(Runnable task, long delayMillis) {
-    try {
-      return timer.schedule(
-          ScheduledTasks.reportingFailures(task), delayMillis, TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException _) {
-      return null;
-    }
+  /// As [#runSoon], after a delay.
+  Future<?> schedule(Runnable task, long delayMillis) {
+    return jobs.after("share-timer", Duration.ofMillis(delayMillis), task);
   }
 }

@@ -1,5 +1,6 @@
 package io.floe.gateway.walrus;
 
+import io.floe.api.jobs.Jobs;
 import io.floe.api.log.PartitionLog;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -9,6 +10,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
@@ -34,6 +36,7 @@ final class TopicCursor {
   private final PartitionLog log;
   private final int epoch;
   private final CursorStore store;
+  private final Jobs jobs;
   private final ReentrantLock lock = new ReentrantLock();
   private final RecordAhead ahead = new RecordAhead(PASS_BYTES_MAX);
 
@@ -55,11 +58,17 @@ final class TopicCursor {
   private CompletableFuture<Boolean> saving = CompletableFuture.completedFuture(true);
 
   private TopicCursor(
-      String topic, PartitionLog log, int epoch, CursorStore store, CursorStore.Place place) {
+      String topic,
+      PartitionLog log,
+      int epoch,
+      CursorStore store,
+      Jobs jobs,
+      CursorStore.Place place) {
     this.topic = topic;
     this.log = log;
     this.epoch = epoch;
     this.store = store;
+    this.jobs = jobs;
     this.core = new CursorCore(place.offset());
     this.moves = place.moves();
   }
@@ -67,7 +76,7 @@ final class TopicCursor {
   /// Loads a cursor. Blocks.
   ///
   /// @throws CursorException when the store has no answer
-  static TopicCursor load(String topic, PartitionLog log, int epoch, CursorStore store)
+  static TopicCursor load(String topic, PartitionLog log, int epoch, CursorStore store, Jobs jobs)
       throws CursorException {
     try {
       Optional<CursorStore.Place> saved =
@@ -80,6 +89,7 @@ final class TopicCursor {
           log,
           epoch,
           store,
+          jobs,
           saved.orElseGet(() -> new CursorStore.Place(log.logStartOffset(), 0)));
     } catch (ExecutionException | TimeoutException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
@@ -252,10 +262,15 @@ final class TopicCursor {
     store
         .save(topic, epoch, new CursorStore.Place(committing, moves))
         .whenComplete(
-            (nothing, failure) ->
+            (nothing, failure) -> {
+              try {
                 // Not on the store's thread, which must not wait for this lock.
-                Thread.startVirtualThread(
-                    () -> saveEnded(saved, committing, failure == null, ended)));
+                jobs.run("walrus-save")
+                    .execute(() -> saveEnded(saved, committing, failure == null, ended));
+              } catch (RejectedExecutionException _) {
+                ended.complete(false);
+              }
+            });
     return ended;
   }
 

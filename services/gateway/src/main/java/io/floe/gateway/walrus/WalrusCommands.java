@@ -6,6 +6,7 @@ import io.floe.api.admin.Admin;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.ClusterView;
 import io.floe.api.admin.TopicSpec;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.log.Log;
 import io.floe.api.peer.LeaderOutcome;
 import io.floe.model.TopicId;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,6 +34,7 @@ final class WalrusCommands {
 
   private final Log log;
   private final Admin admin;
+  private final Jobs jobs;
   private final WalrusSettings settings;
   private final WriterRoute route;
   private final ProducerSessions sessions;
@@ -42,6 +45,7 @@ final class WalrusCommands {
   WalrusCommands(LogService node, WalrusSettings settings, WriterSide here, Counters counters) {
     this.log = node.log();
     this.admin = node.admin();
+    this.jobs = node.jobs();
     this.access = new CommandAccess(node.security());
     this.settings = settings;
     this.counters = counters;
@@ -259,6 +263,25 @@ final class WalrusCommands {
                 new WriterRequest.Settle(
                     delivery.topic(), holder, delivery.offset(), delivery.moves(), isReceived),
             deadline());
+  }
+
+  /// Sends a receipt in the background. The result never fails.
+  CompletableFuture<?> sendReceipt(Holder holder, Delivery delivery) {
+    CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    try {
+      jobs.run("walrus-receipt")
+          .execute(
+              () -> {
+                try {
+                  settle(holder, delivery, true);
+                } finally {
+                  ended.complete(true);
+                }
+              });
+    } catch (RejectedExecutionException _) {
+      ended.complete(false); // The record is delivered again.
+    }
+    return ended;
   }
 
   private Reply fetch(Caller caller, WalrusCommand.Fetch fetch) {

@@ -20,6 +20,7 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +67,7 @@ final class WalrusConnection implements Runnable {
   private @Nullable Delivery current;
 
   /// Tells the writer of the last one that has.
-  private @Nullable Thread receipt;
+  private CompletableFuture<?> receipt = CompletableFuture.completedFuture(null);
 
   private volatile boolean isExecuting;
   private volatile boolean isClosing;
@@ -115,14 +116,7 @@ final class WalrusConnection implements Runnable {
   /// Else the writer may hear that this connection is gone before it hears of the receipt, and give
   /// the record to another one. Ends with the time that a command may take.
   private void awaitReceipt() {
-    Thread last = receipt;
-    if (last != null) {
-      try {
-        last.join();
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
-    }
+    var _ = receipt.join();
   }
 
   /// @return whether the last reply has arrived
@@ -251,8 +245,7 @@ final class WalrusConnection implements Runnable {
     receipts.put(last.topic(), last);
     // The next GET of this topic takes the receipt along; if there is none for long, or of another
     // topic, others must not wait for it.
-    receipt =
-        Thread.ofVirtual().name("walrus-receipt").start(() -> commands.settle(holder, last, true));
+    receipt = commands.sendReceipt(holder, last);
   }
 
   private void refuse() throws IOException {

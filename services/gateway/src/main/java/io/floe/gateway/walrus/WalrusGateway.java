@@ -3,6 +3,8 @@ package io.floe.gateway.walrus;
 import com.typesafe.config.Config;
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.jobs.Job;
+import io.floe.api.jobs.Pace;
 import io.floe.api.limits.Limit;
 import io.floe.api.limits.LimitRefusals;
 import io.floe.api.metrics.Metric;
@@ -33,7 +35,7 @@ public final class WalrusGateway implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WalrusGateway.class);
   private static final String LISTENER = "walrus";
   private static final int BACKLOG = 1_024;
-  private static final Duration SWEEP_PAUSE = Duration.ofSeconds(1);
+  private static final Pace SWEEPS = Pace.every(Duration.ofSeconds(1)).delayed();
 
   private static final Duration ACCEPT_PAUSE = Duration.ofMillis(100);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
@@ -48,7 +50,7 @@ public final class WalrusGateway implements AutoCloseable {
   private final LimitRefusals refusals;
   private final Set<WalrusConnection> connections = ConcurrentHashMap.newKeySet();
   private final Thread acceptor;
-  private final Thread sweeper;
+  private final Job sweeper;
   private volatile boolean isClosing;
 
   private WalrusGateway(
@@ -66,7 +68,7 @@ public final class WalrusGateway implements AutoCloseable {
     this.gate = LoginGate.start(LISTENER, security, node, address);
     this.acceptor =
         Thread.ofPlatform().daemon().name("floe-walrus-acceptor").unstarted(this::accept);
-    this.sweeper = Thread.ofVirtual().name("floe-walrus-sweeper").unstarted(this::sweep);
+    this.sweeper = node.jobs().repeat("walrus-sweep", SWEEPS, this::sweep);
   }
 
   /// Listens on a socket that is bound, which the gateway then owns.
@@ -82,7 +84,6 @@ public final class WalrusGateway implements AutoCloseable {
     WalrusGateway gateway = new WalrusGateway(listening, node, settings, security, here);
     node.metrics().register(gateway::collect);
     gateway.acceptor.start();
-    gateway.sweeper.start();
     return gateway;
   }
 
@@ -222,16 +223,10 @@ public final class WalrusGateway implements AutoCloseable {
   }
 
   private void sweep() {
-    while (!isClosing && pause(SWEEP_PAUSE)) {
-      try {
-        commands.sweep();
-        long now = System.nanoTime();
-        gate.sweep(now, settings.idleTimeout());
-        connections.forEach(connection -> connection.sweep(now));
-      } catch (RuntimeException | Error e) {
-        LOG.atError().setCause(e).log("maintenance of Walrus connections failed");
-      }
-    }
+    commands.sweep();
+    long now = System.nanoTime();
+    gate.sweep(now, settings.idleTimeout());
+    connections.forEach(connection -> connection.sweep(now));
   }
 
   private static boolean pause(Duration pause) {
@@ -256,7 +251,7 @@ public final class WalrusGateway implements AutoCloseable {
     } catch (IOException e) {
       LOG.atWarn().addKeyValue("cause", e.getMessage()).log("the listener was not closed");
     }
-    sweeper.interrupt();
+    sweeper.close();
     gate.close();
     connections.forEach(WalrusConnection::beginClose);
     long deadlineNanos = System.nanoTime() + CLOSE_TIMEOUT.toNanos();

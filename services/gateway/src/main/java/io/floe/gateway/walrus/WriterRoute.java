@@ -1,5 +1,6 @@
 package io.floe.gateway.walrus;
 
+import io.floe.api.jobs.Jobs;
 import io.floe.api.log.MetadataView;
 import io.floe.api.peer.LeaderCalls;
 import io.floe.api.peer.LeaderOutcome;
@@ -34,14 +35,16 @@ final class WriterRoute implements LeaderRequest.Blocking<Supplier<WriterRequest
 
   private final MetadataView log;
   private final PeerRpc peers;
+  private final Jobs jobs;
   private final WriterSide here;
   private final LeaderCalls writers;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
-  WriterRoute(MetadataView log, PeerRpc peers, WriterSide here) {
+  WriterRoute(MetadataView log, PeerRpc peers, Jobs jobs, WriterSide here) {
     this.log = log;
     this.peers = peers;
+    this.jobs = jobs;
     this.here = here;
     this.writers = LeaderCalls.toWriters(log::metadata);
     log.onMetadataChange(this::wake);
@@ -86,6 +89,9 @@ final class WriterRoute implements LeaderRequest.Blocking<Supplier<WriterRequest
   @Override
   public LeaderOutcome<WriterReply> send(
       NodeId writer, Supplier<WriterRequest> requests, long deadlineNanos) {
+    if (jobs.isClosed()) {
+      return new LeaderOutcome.Answered<>(new WriterReply.Failed("the node is stopping"));
+    }
     WriterRequest request = requests.get();
     WriterReply reply =
         writer.equals(log.nodeId()) ? here.handle(request) : call(writer, request, deadlineNanos);

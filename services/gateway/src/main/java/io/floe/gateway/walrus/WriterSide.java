@@ -1,6 +1,9 @@
 package io.floe.gateway.walrus;
 
 import io.floe.api.Caller;
+import io.floe.api.jobs.Job;
+import io.floe.api.jobs.Jobs;
+import io.floe.api.jobs.Pace;
 import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.Log;
@@ -24,9 +27,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,18 +38,16 @@ import org.slf4j.LoggerFactory;
 /// What this node does for clients of all nodes with the topics that it writes. Each node has one,
 /// whether it listens for such clients itself or not: any node may come to write any topic.
 ///
-/// It costs next to nothing where no topic has a cursor: a thread that sleeps for hours.
-///
 /// Thread-safety: any thread that may block.
 public final class WriterSide implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WriterSide.class);
   private static final long LIST_TIMEOUT_SECONDS = 30;
   private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration LEADERSHIP_TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration SWEEP_PAUSE = Duration.ofSeconds(1);
+  private static final Pace SWEEPS = Pace.every(Duration.ofSeconds(1));
 
   /// A small part of the week after which a group's offsets are forgotten.
-  private static final Duration REFRESH_PAUSE = Duration.ofHours(6);
+  private static final Pace REFRESHES = Pace.every(Duration.ofHours(6)).delayed();
 
   /// For the log. The client itself may be connected to another node.
   private static final Caller WALRUS_CLIENT = new Caller("a Walrus client");
@@ -57,22 +58,27 @@ public final class WriterSide implements AutoCloseable {
   private final Connections connections;
   private final WriterRoute route;
   private final Map<PartitionId, Slot> slots = new ConcurrentHashMap<>();
-  private final Thread keeper;
+  private final Jobs jobs;
+  private final Job refresher;
+
+  /// Null until the first cursor is loaded. Guarded by `this`.
+  private @Nullable Job sweeper;
+
   private volatile boolean isClosed;
 
-  private WriterSide(Log log, PeerRpc peers, CursorStore store) {
+  private WriterSide(Log log, PeerRpc peers, Jobs jobs, CursorStore store) {
     this.log = log;
+    this.jobs = jobs;
     this.store = store;
     this.connections = new Connections(log, peers);
-    this.route = new WriterRoute(log, peers, this);
-    this.keeper = Thread.ofVirtual().name("floe-walrus-keeper").unstarted(this::keep);
+    this.route = new WriterRoute(log, peers, jobs, this);
+    this.refresher = jobs.repeat("walrus-refresh", REFRESHES, this::refresh);
   }
 
   /// From now on this node answers the others.
-  public static WriterSide start(Log log, PeerRpc peers, CursorStore store) {
-    WriterSide side = new WriterSide(log, peers, store);
+  public static WriterSide start(Log log, PeerRpc peers, Jobs jobs, CursorStore store) {
+    WriterSide side = new WriterSide(log, peers, jobs, store);
     peers.serve(PeerService.WALRUS, side::onCall);
-    side.keeper.start();
     return side;
   }
 
@@ -92,7 +98,11 @@ public final class WriterSide implements AutoCloseable {
       return;
     }
     // At most PeerCalls.OPEN_MAX at a time.
-    Thread.ofVirtual().name("walrus-call").start(() -> reply.send(answer(request).encode()));
+    try {
+      jobs.run("walrus-call").execute(() -> reply.send(answer(request).encode()));
+    } catch (RejectedExecutionException _) {
+      reply.send(new WriterReply.NotNow("the node is stopping").encode());
+    }
   }
 
   private WriterReply answer(ByteBuffer request) {
@@ -103,29 +113,20 @@ public final class WriterSide implements AutoCloseable {
     }
   }
 
-  private void keep() {
-    long refreshedNanos = System.nanoTime();
-    while (!isClosed) {
-      // Whoever makes the first cursor ends the long pause.
-      LockSupport.parkNanos((slots.isEmpty() ? REFRESH_PAUSE : SWEEP_PAUSE).toNanos());
-      try {
-        sweep();
-        long now = System.nanoTime();
-        if (!isClosed && now - refreshedNanos >= REFRESH_PAUSE.toNanos()) {
-          refreshedNanos = now;
-          refresh();
-        }
-      } catch (RuntimeException | Error e) {
-        LOG.atError().setCause(e).log("maintenance of Walrus cursors failed");
-      }
+  private synchronized void startSweeping() {
+    if (sweeper == null && !isClosed) {
+      sweeper = jobs.repeat("walrus-cursors", SWEEPS, this::sweep);
     }
   }
 
   /// Looks after nothing any more. What was handed out without a receipt goes out again later.
   @Override
-  public void close() {
+  public synchronized void close() {
     isClosed = true;
-    LockSupport.unpark(keeper);
+    refresher.close();
+    if (sweeper != null) {
+      sweeper.close();
+    }
   }
 
   /// The cursor of a topic, once somebody asked for it.
@@ -215,10 +216,9 @@ public final class WriterSide implements AutoCloseable {
     try {
       TopicCursor cursor = slot.cursor;
       if (cursor == null || !cursor.isOf(partition)) {
-        cursor = TopicCursor.load(topic.name(), partition, partition.epoch(), store);
+        cursor = TopicCursor.load(topic.name(), partition, partition.epoch(), store, jobs);
         slot.cursor = cursor;
-        // It may be the first one.
-        LockSupport.unpark(keeper);
+        startSweeping();
       }
       return cursor;
     } finally {
@@ -306,7 +306,7 @@ public final class WriterSide implements AutoCloseable {
           var _ =
               connections
                   .gone(node, asked)
-                  .thenAcceptAsync(this::release, Thread::startVirtualThread);
+                  .thenAcceptAsync(this::release, jobs.run("walrus-release"));
         });
   }
 
@@ -328,7 +328,7 @@ public final class WriterSide implements AutoCloseable {
         TopicRecord topic = log.metadata().topic(name);
         PartitionLog partition =
             topic == null ? null : log.partition(Caller.NODE, partitionOf(topic.id()));
-        if (topic != null && partition != null) {
+        if (topic != null && partition != null && !isClosed) {
           cursor(topic, partition).refresh();
         }
       }

@@ -69,6 +69,17 @@ final class OpenTransactionsTest {
   }
 
   @Test
+  void closingFailsTheVerificationsThatWouldAskAgain() {
+    List<CompletableFuture<VerificationGuard>> guards = List.of(verify(true), verify(true));
+    TransactionException concurrent = refusal(TransactionError.CONCURRENT_TRANSACTIONS);
+    node.verifications.getFirst().completeExceptionally(concurrent);
+    open.close();
+    node.verifications.getLast().completeExceptionally(concurrent);
+
+    assertThat(guards).allSatisfy(guard -> assertThat(guard.exceptionNow()).isSameAs(concurrent));
+  }
+
+  @Test
   void aGuardIsVoidAfterAMarkerAndInAnotherLeadership() {
     VerificationGuard guard = verified();
     assertThat(new OpenTransactions(PARTITION, List.of(), node).admitCommit(guard)).isFalse();

@@ -21,10 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -45,7 +45,6 @@ final class LeaderChangeTest {
   private static final NodeId THIRD = new NodeId(9);
 
   private final AtomicLong nowNanos = new AtomicLong();
-  private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
   private GatewayFixture fixture;
   private RawClient client;
   private Uuid id;
@@ -65,7 +64,6 @@ final class LeaderChangeTest {
   void stop() throws IOException {
     client.close();
     fixture.close();
-    timer.shutdownNow();
   }
 
   private void loseLeader() {
@@ -268,8 +266,14 @@ final class LeaderChangeTest {
   void aWaitEndsAtItsLimitAndALongOutageDelaysNoRequest() throws Exception {
     loseLeader();
     Vacancy vacancy = new Vacancy(partition, last().epoch());
+    AtomicInteger clockReads = new AtomicInteger();
+    LongSupplier clock =
+        () -> {
+          clockReads.incrementAndGet();
+          return nowNanos.get();
+        };
     try (LeaderWaits waits =
-        new LeaderWaits(fixture.log, Duration.ofSeconds(1), timer, nowNanos::get)) {
+        new LeaderWaits(fixture.log, Duration.ofSeconds(1), fixture.log.jobs(), clock)) {
       CompletableFuture<Void> wait = waits.await(List.of(vacancy));
       assertThat(wait).isNotDone();
 
@@ -282,9 +286,9 @@ final class LeaderChangeTest {
 
       // The leader returns, and fails again in the same epoch.
       fixture.log.down();
-      // The timer runs its tasks in order, so it has forgotten the outage after these two.
-      timer.submit(() -> {}).get();
-      timer.schedule(() -> {}, 1, TimeUnit.SECONDS).get();
+      // Each check begins by reading the clock, so a whole one lies between two reads.
+      int reads = clockReads.get();
+      Waits.await().until(() -> clockReads.get() >= reads + 2);
       fixture.log.down(FAILING);
       assertThat(waits.isWorthWaiting(vacancy)).isTrue();
     }

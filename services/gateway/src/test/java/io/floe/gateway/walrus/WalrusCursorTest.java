@@ -470,6 +470,18 @@ class WalrusCursorTest {
     assertThat(getUntil(reply -> true)).isEqualTo("OK 2");
   }
 
+  @Test
+  void aMoveThatCannotBeSavedEndsWhenTheNodeStops() throws Exception {
+    assertThat(getUntil(reply -> true)).isEqualTo("OK 0");
+    nodes.cursors.failure = new IllegalStateException("no quorum");
+    TopicId topic = nodes.log.topic("t").id();
+    CompletableFuture<Boolean> moved = nodes.log.jobs().run("move", () -> move(topic, 2));
+
+    // The move alone would go on for a minute.
+    assertThat(nodes.log.jobs().close(Duration.ofSeconds(15))).isEmpty();
+    assertThat(moved).isCompletedWithValue(false);
+  }
+
   private boolean move(TopicId topic, long offset) {
     return nodes
         .side(GatewayLog.NODE)

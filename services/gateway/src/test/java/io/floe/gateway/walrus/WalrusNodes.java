@@ -55,7 +55,7 @@ final class WalrusNodes implements AutoCloseable {
 
   private void start(NodeId node) throws IOException {
     View view = new View(node);
-    sides.put(node, WriterSide.start(view, view.peers(), cursors));
+    sides.put(node, WriterSide.start(view, view.peers(), view.jobs(), cursors));
     listen(node);
   }
 

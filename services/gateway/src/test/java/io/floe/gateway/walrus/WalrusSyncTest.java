@@ -22,7 +22,8 @@ final class WalrusSyncTest {
                 .resolve());
     try (NodeOnSimulatedDisk node = new NodeOnSimulatedDisk(dir);
         WriterSide writer =
-            WriterSide.start(node.log().log(), node.log().peers(), new MemoryCursors());
+            WriterSide.start(
+                node.log().log(), node.log().peers(), node.log().jobs(), new MemoryCursors());
         WalrusGateway gateway =
             WalrusGateway.start(
                 node.log(),

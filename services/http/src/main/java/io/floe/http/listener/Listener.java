@@ -3,14 +3,11 @@ package io.floe.http.listener;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
 import io.floe.http.login.Logins;
-import io.floe.model.ScheduledTasks;
 import io.floe.security.settings.ListenerSecurity;
 import io.floe.security.tls.ReloadingTls;
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.server.HttpConfiguration;
@@ -39,9 +36,6 @@ public final class Listener implements MetricSource, AutoCloseable {
 
   private final Server server;
   private final Dispatcher dispatcher;
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("floe-http-timer").factory());
 
   private Listener(Server server, Dispatcher dispatcher) {
     this.server = server;
@@ -92,13 +86,24 @@ public final class Listener implements MetricSource, AutoCloseable {
       listener.close();
       throw new IOException("the HTTP listener did not start: " + e.getMessage(), e);
     }
-    var _ =
-        listener.timer.scheduleWithFixedDelay(
-            ScheduledTasks.reportingFailures(connections::closeOverdue),
-            DEADLINE_CHECK_MILLIS,
-            DEADLINE_CHECK_MILLIS,
-            TimeUnit.MILLISECONDS);
+    listener.checkDeadlinesLater(connections);
     return listener;
+  }
+
+  /// On Jetty's scheduler, which stops with the listener: there may be no node to run a job.
+  private void checkDeadlinesLater(Connections connections) {
+    Runnable check =
+        () -> {
+          try {
+            connections.closeOverdue();
+          } catch (RuntimeException | Error e) {
+            // The scheduler would hide the failure (ADR 45).
+            Thread thread = Thread.currentThread();
+            thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
+          }
+          checkDeadlinesLater(connections);
+        };
+    server.getScheduler().schedule(check, DEADLINE_CHECK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /// An acceptor, a selector, and a few threads that parse requests.
@@ -134,7 +139,6 @@ public final class Listener implements MetricSource, AutoCloseable {
   @Override
   public void close() {
     finishRequests();
-    timer.shutdown();
     try {
       server.stop();
     } catch (Exception e) {

@@ -2,12 +2,15 @@ package io.floe.http.rest;
 
 import io.floe.api.Caller;
 import io.floe.api.admin.tunnel.RouteService;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.metrics.RequestMetrics;
 import io.floe.model.bytes.MalformedBytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
@@ -23,13 +26,15 @@ public final class TunnelEndpoint implements RouteService {
       int requestsMax, int headerBytesMax, int bodyBytesMax, int requestMemoryBytes) {}
 
   private final Api api;
+  private final Executor threads;
   private final Bounds bounds;
   private final Semaphore requests;
   private final Semaphore freeBytes;
   private volatile @Nullable String closedBecause;
 
-  public TunnelEndpoint(Api api, Bounds bounds) {
+  public TunnelEndpoint(Api api, Jobs jobs, Bounds bounds) {
     this.api = api;
+    this.threads = jobs.run("route-request");
     this.bounds = bounds;
     this.requests = new Semaphore(bounds.requestsMax());
     this.freeBytes = new Semaphore(bounds.requestMemoryBytes());
@@ -51,15 +56,19 @@ public final class TunnelEndpoint implements RouteService {
     }
     // Cancelling the result must not cancel the task, which returns the permits.
     CompletableFuture<Response> result = new CompletableFuture<>();
-    var _ =
-        CompletableFuture.supplyAsync(
-                () -> run(request.abandonedIf(result::isCancelled)),
-                task -> Thread.ofVirtual().name("floe-route-request").start(task))
-            .handle(
-                (response, failure) ->
-                    failure == null
-                        ? result.complete(response)
-                        : result.completeExceptionally(failure));
+    try {
+      var _ =
+          CompletableFuture.supplyAsync(
+                  () -> run(request.abandonedIf(result::isCancelled)), threads)
+              .handle(
+                  (response, failure) ->
+                      failure == null
+                          ? result.complete(response)
+                          : result.completeExceptionally(failure));
+    } catch (RejectedExecutionException _) {
+      release(request);
+      result.complete(encode(api.refuse(Problem.unavailable("the node is stopping"), caller)));
+    }
     return result;
   }
 
@@ -73,7 +82,7 @@ public final class TunnelEndpoint implements RouteService {
     }
   }
 
-  /// Takes a permit and the memory of the body, which [#run] returns.
+  /// Takes a permit and the memory of the body, which [#release] returns.
   private void admit(ApiRequest request) {
     String reason = closedBecause;
     if (reason != null) {
@@ -99,9 +108,13 @@ public final class TunnelEndpoint implements RouteService {
     try {
       return encode(api.handleFromKafka(request));
     } finally {
-      freeBytes.release(request.body().length);
-      requests.release();
+      release(request);
     }
+  }
+
+  private void release(ApiRequest request) {
+    freeBytes.release(request.body().length);
+    requests.release();
   }
 
   private static Response encode(ApiResponse response) {

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// `/v1/statistics`: the counters of all nodes, from which a client computes rates.
 final class StatisticsRoutes {
@@ -47,13 +48,13 @@ final class StatisticsRoutes {
   private ApiResponse get(Call call) {
     Query query = new Query(topics(call).stream().filter(call::maySee).toList());
     List<NodeId> nodes = nodes(call);
-    List<CompletableFuture<NodeStatistics>> answers =
+    List<Supplier<NodeStatistics>> answers =
         nodes.stream().map(node -> ask(call, node, query)).toList();
     boolean maySeeTotals = call.may(DESCRIBE, Resource.CLUSTER);
     return ApiResponse.ok(
         new Statistics(
             answers.stream()
-                .map(CompletableFuture::join)
+                .map(Supplier::get)
                 .map(node -> maySeeTotals ? node : node.withoutTotals())
                 .toList()));
   }
@@ -85,16 +86,19 @@ final class StatisticsRoutes {
     return nodes;
   }
 
-  private CompletableFuture<NodeStatistics> ask(Call call, NodeId node, Query query) {
+  /// Sends the question to another node at once. This node is measured when the result is read.
+  private Supplier<NodeStatistics> ask(Call call, NodeId node, Query query) {
     if (node.equals(call.self())) {
-      return CompletableFuture.supplyAsync(() -> measure(call, query), Thread::startVirtualThread);
+      return () -> measure(call, query);
     }
     if (!call.node().log().isLive(node)) {
-      return CompletableFuture.completedFuture(NodeStatistics.unavailable(node));
+      return () -> NodeStatistics.unavailable(node);
     }
-    return ofNode
-        .send(call, node, query, TIMEOUT)
-        .exceptionally(_ -> NodeStatistics.unavailable(node));
+    CompletableFuture<NodeStatistics> answer =
+        ofNode
+            .send(call, node, query, TIMEOUT)
+            .exceptionally(_ -> NodeStatistics.unavailable(node));
+    return answer::join;
   }
 
   private NodeStatistics measure(Call call, Query query) {

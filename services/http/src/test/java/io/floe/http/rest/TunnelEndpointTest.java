@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.api.Caller;
+import io.floe.api.jobs.Jobs;
 import io.floe.http.testing.FakeDiagnostics;
 import io.floe.http.v1.DiagnosticsRoutes;
 import io.floe.http.v1.Routes;
 import io.floe.security.settings.SecuritySettings;
 import io.floe.testsupport.Waits;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,7 @@ final class TunnelEndpointTest {
       DiagnosticsRoutes.of(new FakeDiagnostics(1), () -> ApiResponse.ok(""));
   private final List<Route> table = Routes.all(diagnostics, 3, SecuritySettings.Mode.ENFORCE);
   private final CompletableFuture<ApiResponse> held = new CompletableFuture<>();
+  private final Jobs jobs = new Jobs(Thread.ofVirtual().factory());
   private final TunnelEndpoint endpoint =
       endpoint(
           Route.allOnKafka(
@@ -39,8 +42,8 @@ final class TunnelEndpointTest {
     return ApiResponse.ok(List.of(call.caller().principal(), Thread.currentThread().isVirtual()));
   }
 
-  private static TunnelEndpoint endpoint(List<Route> routes) {
-    return new TunnelEndpoint(Api.withoutNode("no node", routes), BOUNDS);
+  private TunnelEndpoint endpoint(List<Route> routes) {
+    return new TunnelEndpoint(Api.withoutNode("no node", routes), jobs, BOUNDS);
   }
 
   private static CompletableFuture<ApiResponse> send(TunnelEndpoint to, byte[] payload) {
@@ -151,6 +154,15 @@ final class TunnelEndpointTest {
     assertProblem(send("GET", "/v1/who", 0), 503, "the node is stopping");
     held.complete(ApiResponse.ok("done"));
     assertThat(inProgress.join().isSuccess()).isTrue();
+  }
+
+  @Test
+  void refusesRequestsAndKeepsNoPermitOnceTheJobsAreClosed() {
+    assertThat(jobs.close(Duration.ZERO)).isEmpty();
+
+    for (int i = 0; i <= BOUNDS.requestsMax(); i++) {
+      assertProblem(send("GET", "/v1/who", 0), 503, "the node is stopping");
+    }
   }
 
   @Test

@@ -1,13 +1,13 @@
 package io.floe.server.listener;
 
 import io.floe.api.Caller;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.security.Quotas;
 import io.floe.model.security.QuotaKind;
 import io.floe.server.listener.ReadHandler.Job;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// Holds one connection's fetches, in order, while its caller is over the fetch quota. Its other
@@ -17,13 +17,15 @@ import java.util.function.Consumer;
 final class FetchThrottle {
   private final Caller caller;
   private final Quotas quotas;
+  private final Jobs timer;
   private final Consumer<Job> writer;
   private final ArrayDeque<Job> held = new ArrayDeque<>();
 
   /// @param writer queues a job for the writing thread, from any thread
-  FetchThrottle(Caller caller, Quotas quotas, Consumer<Job> writer) {
+  FetchThrottle(Caller caller, Quotas quotas, Jobs timer, Consumer<Job> writer) {
     this.caller = caller;
     this.quotas = quotas;
+    this.timer = timer;
     this.writer = writer;
   }
 
@@ -43,8 +45,8 @@ final class FetchThrottle {
     while (!held.isEmpty()) {
       long pauseMillis = quotas.charge(caller, QuotaKind.FETCH_BYTES, 0);
       if (pauseMillis > 0) {
-        CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS, Runnable::run)
-            .execute(() -> writer.accept(this::release));
+        Duration pause = Duration.ofMillis(pauseMillis);
+        var _ = timer.after("native-throttle", pause, () -> writer.accept(this::release));
         return;
       }
       held.remove().run();

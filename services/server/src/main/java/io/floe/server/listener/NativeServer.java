@@ -2,6 +2,8 @@ package io.floe.server.listener;
 
 import io.floe.actors.log.LogService;
 import io.floe.actors.node.HostPort;
+import io.floe.api.jobs.Job;
+import io.floe.api.jobs.Pace;
 import io.floe.api.limits.Limit;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
@@ -20,8 +22,7 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Two threads for each connection, since a read may block on the disk and a send on the client;
 /// `connections-max` bounds them. A connection that has not logged in has one thread, and the
-/// [LoginGate] bounds those. One more accepts, one more tells about changed topics and closes
+/// [LoginGate] bounds those. One more accepts. A job tells about changed topics and closes
 /// connections that are stuck.
 ///
 /// Thread-safety: any thread.
@@ -40,9 +41,9 @@ public final class NativeServer implements AutoCloseable {
   private static final Duration ACCEPT_PAUSE = Duration.ofMillis(100);
 
   /// Changes of the metadata that follow each other faster are told together.
-  private static final long UPDATE_GAP_MILLIS = 5;
+  private static final Duration UPDATE_GAP = Duration.ofMillis(5);
 
-  private static final long SWEEP_MILLIS = 500;
+  private static final Pace SWEEPS = Pace.every(Duration.ofMillis(500)).delayed();
 
   private final LogService node;
   private final NativeServerSettings settings;
@@ -54,9 +55,9 @@ public final class NativeServer implements AutoCloseable {
   private final RequestMetrics metrics =
       new RequestMetrics(RequestLabels.LISTENER, RequestLabels.PRODUCE, RequestLabels.FETCH);
   private final LongAdder refusedConnections = new LongAdder();
-  private final Semaphore changed = new Semaphore(0);
+  private final AtomicBoolean isUpdateDue = new AtomicBoolean();
   private final Thread accepting;
-  private final Thread updating;
+  private final Job updates;
   private int nextNumber;
 
   private volatile boolean isClosing;
@@ -74,9 +75,8 @@ public final class NativeServer implements AutoCloseable {
     this.listener = listener;
     this.requestMemory = new ByteBound(settings.requestMemoryBytes());
     this.accepting = new Thread(this::accept, "floe-native-accept");
-    this.updating = new Thread(this::sendUpdates, "floe-native-tell");
     accepting.setDaemon(true);
-    updating.setDaemon(true);
+    this.updates = node.jobs().repeat("native-tell", SWEEPS, this::sendUpdates);
   }
 
   /// Serves a bound listener, which the server then owns.
@@ -100,10 +100,9 @@ public final class NativeServer implements AutoCloseable {
       throw e;
     }
     NativeServer server = new NativeServer(node, settings, listener, gate, memberTls);
-    node.log().onMetadataChange(server.changed::release);
+    node.log().onMetadataChange(server::updateSoon);
     node.metrics().register(server::collect);
     server.accepting.start();
-    server.updating.start();
     return server;
   }
 
@@ -247,25 +246,26 @@ public final class NativeServer implements AutoCloseable {
     return true;
   }
 
+  private void updateSoon() {
+    if (!isUpdateDue.getAndSet(true)) {
+      var _ = node.jobs().after("native-tell", UPDATE_GAP, this::onUpdateDue);
+    }
+  }
+
+  private void onUpdateDue() {
+    isUpdateDue.set(false);
+    updates.wake();
+  }
+
   private void sendUpdates() {
-    while (!isClosing) {
-      try {
-        if (changed.tryAcquire(SWEEP_MILLIS, TimeUnit.MILLISECONDS)) {
-          Thread.sleep(UPDATE_GAP_MILLIS);
-          changed.drainPermits();
-        }
-      } catch (InterruptedException e) {
-        return;
-      }
-      long now = System.nanoTime();
-      gate.sweep(now, settings.idleTimeout());
-      for (ServerConnection connection : connections) {
-        connection.run(
-            () -> {
-              connection.followMetadata();
-              connection.sweep(now);
-            });
-      }
+    long now = System.nanoTime();
+    gate.sweep(now, settings.idleTimeout());
+    for (ServerConnection connection : connections) {
+      connection.run(
+          () -> {
+            connection.followMetadata();
+            connection.sweep(now);
+          });
     }
   }
 
@@ -287,7 +287,7 @@ public final class NativeServer implements AutoCloseable {
     } catch (IOException e) {
       LOG.debug("close failed", e);
     }
-    updating.interrupt();
+    updates.close();
     gate.close();
     if (memberTls != null) {
       memberTls.close();

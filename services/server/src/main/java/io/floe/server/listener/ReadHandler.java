@@ -7,7 +7,6 @@ import io.floe.api.log.LogRead;
 import io.floe.api.log.LogReadException;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.metrics.RequestMetrics;
-import io.floe.api.security.Quotas;
 import io.floe.api.tls.TlsChannel;
 import io.floe.api.wire.FrameWriter;
 import io.floe.api.wire.Reply;
@@ -65,7 +64,7 @@ final class ReadHandler {
   ReadHandler(
       Caller caller,
       RequestAccess access,
-      Quotas quotas,
+      FetchThrottle throttle,
       Log log,
       int fetchBytesMax,
       WritableByteChannel channel,
@@ -80,7 +79,7 @@ final class ReadHandler {
     this.onLarge = onLarge;
     this.caller = caller;
     this.access = access;
-    this.throttle = new FetchThrottle(caller, quotas, writer);
+    this.throttle = throttle;
     this.log = log;
     this.fetchBytesMax = fetchBytesMax;
     this.channel = channel;

@@ -135,7 +135,7 @@ final class ServerConnection {
         new ReadHandler(
             caller,
             access,
-            quotas,
+            new FetchThrottle(caller, quotas, node.jobs(), jobs::add),
             log,
             settings.fetchBytesMax(),
             channel,
@@ -152,7 +152,8 @@ final class ServerConnection {
         new ShareSessions(
             node.groups().shareGroups(), caller, settings.awaitsMax(), settings.fetchBytesMax());
     this.shareFetches =
-        new ShareFetches(shares, new FetchThrottle(caller, quotas, jobs::add), jobs::add);
+        new ShareFetches(
+            shares, new FetchThrottle(caller, quotas, node.jobs(), jobs::add), jobs::add);
     this.reading = thread(this::read, "floe-native-" + number + "-in");
     this.writing = thread(this::write, "floe-native-" + number + "-out");
   }

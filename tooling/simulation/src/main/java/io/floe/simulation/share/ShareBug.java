@@ -4,8 +4,9 @@ import io.floe.model.share.LockOwner;
 import io.floe.model.share.RecordState;
 import io.floe.model.share.ShareRules;
 
-/// Broken rules that the checks must catch. Those that [#rules] does not plant in the core are
-/// planted in [ShareLeader] and [StateCoordinator].
+/// Broken rules that the checks must catch. [#rules] plants them in the core that nodes run. Two
+/// are faults of the coordinator, which is Kafka's, and are planted in its model,
+/// [StateCoordinator].
 public enum ShareBug {
   NONE,
   CONFIRMS_BEFORE_COMMIT,
@@ -24,7 +25,7 @@ public enum ShareBug {
   RETURN_USES_DELIVERY,
   NO_ISOLATION;
 
-  ShareRules rules() {
+  ShareRules rules(QueueLog log) {
     ShareBug bug = this;
     return new ShareRules() {
       @Override
@@ -35,6 +36,23 @@ public enum ShareBug {
       @Override
       protected boolean isVerified(long sessionWrite, long committedWrite) {
         return bug == STALE_STATE_AFTER_RESET || super.isVerified(sessionWrite, committedWrite);
+      }
+
+      @Override
+      protected long startOnLoad(long storedStartOffset) {
+        return bug == RELOADS_WHOLE_BATCH
+            ? log.batchStart(storedStartOffset)
+            : super.startOnLoad(storedStartOffset);
+      }
+
+      @Override
+      protected boolean maySend(boolean isLeaderConfirmed) {
+        return bug == NO_LEADERSHIP_CHECK || super.maySend(isLeaderConfirmed);
+      }
+
+      @Override
+      protected boolean awaitsDeadLetter() {
+        return bug != FINISHED_BEFORE_DEAD_LETTER && super.awaitsDeadLetter();
       }
 
       @Override

@@ -25,6 +25,7 @@ final class ShareChecks {
   static final String RESET_APPLIES = "no record below a reset's offset is delivered after it";
   static final String STATE_SURVIVES = "the committed state survives a coordinator's failover";
   static final String CONTENTS = "a fetch returns exactly the acquired, visible records";
+  static final String ELIGIBLE = "a waiting fetch counts the records that it would acquire";
 
   /// What has happened under one state epoch.
   private static final class History {

@@ -7,10 +7,12 @@ import io.floe.model.share.Acknowledgement;
 import io.floe.model.share.AcquiredRange;
 import io.floe.model.share.DeadLetter;
 import io.floe.model.share.Delivery;
+import io.floe.model.share.EligibleRecords;
 import io.floe.model.share.LockOwner;
 import io.floe.model.share.ScannedRecords;
 import io.floe.model.share.SharePartitionCore;
 import io.floe.model.share.SharePolicy;
+import io.floe.model.share.ShareRules;
 import io.floe.model.share.ShareState;
 import io.floe.simulation.World;
 import java.util.ArrayList;
@@ -38,7 +40,7 @@ final class ShareLeader {
       StateCoordinator coordinator,
       DeadLetterTopic deadLetters,
       ShareChecks checks,
-      ShareBug bug,
+      ShareRules rules,
       IntSupplier epoch) {}
 
   /// A worker's request for records.
@@ -111,15 +113,11 @@ final class ShareLeader {
 
   private void onLoaded(StoredState stored) {
     world.tell(() -> "leader " + epoch + " loads " + stored);
-    ShareState state = stored.state();
-    if (cluster.bug() == ShareBug.RELOADS_WHOLE_BATCH) {
-      state = new ShareState(log.batchStart(state.startOffset()), state.ranges());
-    }
     SharePartitionCore core =
         new SharePartitionCore(
-            state,
+            stored.state(),
             policy,
-            cluster.bug().rules(),
+            cluster.rules(),
             (outcome, _) -> world.count(ShareCase.valueOf(outcome.name())));
     // The feature level rises during the run.
     if (epoch > 2) {
@@ -192,9 +190,6 @@ final class ShareLeader {
       return;
     }
     isWritingDeadLetters = true;
-    if (cluster.bug() == ShareBug.FINISHED_BEFORE_DEAD_LETTER) {
-      state.core().deadLettered(letters);
-    }
     Runnable end = () -> update(_ -> isWritingDeadLetters = false);
     network.<List<DeadLetter>>call(
         respond -> cluster.deadLetters().append(state.stateEpoch(), letters, respond),
@@ -259,6 +254,8 @@ final class ShareLeader {
   }
 
   private void acquire(Loaded state, Fetch fetch, Consumer<List<Long>> respond) {
+    EligibleRecords eligible =
+        state.core().isVerified(fetch.member()) ? state.core().eligible(fetch.recordsMax()) : null;
     Delivery delivery =
         state
             .core()
@@ -268,6 +265,10 @@ final class ShareLeader {
                 fetch.completesBatch(),
                 fetch.bytesMax(),
                 network.nowMillis());
+    long counted = eligible == null ? -1 : eligible.firstOffset();
+    long acquired = delivery == null ? -1 : delivery.nextOffset();
+    ShareChecks.require(
+        counted == acquired, ShareChecks.ELIGIBLE, acquired, "is acquired, not " + counted);
     if (delivery == null) {
       respond.accept(List.of());
       return;
@@ -276,12 +277,11 @@ final class ShareLeader {
     if (!isConfirmed) {
       world.count(ShareCase.LEADER_NOT_CONFIRMED);
     }
-    boolean maySend = isConfirmed || cluster.bug() == ShareBug.NO_LEADERSHIP_CHECK;
     network.soon(
         network.strikes(60, ShareCase.SLOW_READ) ? 2 * policy.lockMillis() : 4,
         () -> {
           read(delivery);
-          update(_ -> respond.accept(settle(state, fetch, delivery, maySend)));
+          update(_ -> respond.accept(settle(state, fetch, delivery, isConfirmed)));
         });
   }
 
@@ -298,9 +298,9 @@ final class ShareLeader {
     }
   }
 
-  private List<Long> settle(Loaded state, Fetch fetch, Delivery delivery, boolean maySend) {
+  private List<Long> settle(Loaded state, Fetch fetch, Delivery delivery, boolean isConfirmed) {
     long nowMillis = network.nowMillis();
-    List<AcquiredRange> ranges = state.core().settle(delivery, maySend, nowMillis);
+    List<AcquiredRange> ranges = state.core().settle(delivery, isConfirmed, nowMillis);
     List<Long> offsets = new ArrayList<>();
     boolean isAlone = ranges.size() == 1 && ranges.getFirst().recordCount() == 1;
     for (AcquiredRange range : ranges) {

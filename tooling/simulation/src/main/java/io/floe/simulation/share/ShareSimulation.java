@@ -59,7 +59,7 @@ public final class ShareSimulation {
             coordinator,
             new DeadLetterTopic(world, network, checks),
             checks,
-            bug,
+            bug.rules(log),
             () -> epoch);
     for (int count = 2 + world.below(4); count > 0; count--) {
       workers.add(new Worker(cluster, this::leaderInMetadata, "worker-" + count, LOCK_MILLIS));

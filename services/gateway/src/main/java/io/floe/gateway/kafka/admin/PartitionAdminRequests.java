@@ -2,6 +2,7 @@ package io.floe.gateway.kafka.admin;
 
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.Reassignment;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.log.MetadataView;
 import io.floe.gateway.kafka.protocol.AdminTimeouts;
 import io.floe.gateway.kafka.protocol.Call;
@@ -25,6 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitions;
 import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitionsCollection;
@@ -61,17 +63,18 @@ public final class PartitionAdminRequests {
   /// Below the 30 s after which most clients give up on a request.
   private static final int ELECTION_MILLIS_MAX = 20_000;
 
-  private static final Executor LATER =
-      CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+  private static final long ELECTION_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final MetadataView log;
   private final Admin admin;
   private final Executor readers;
+  private final Jobs jobs;
 
-  public PartitionAdminRequests(MetadataView log, Admin admin, Executor readers) {
+  public PartitionAdminRequests(MetadataView log, Admin admin, Executor readers, Jobs jobs) {
     this.log = log;
     this.admin = admin;
     this.readers = readers;
+    this.jobs = jobs;
   }
 
   // ElectLeaders
@@ -175,13 +178,18 @@ public final class PartitionAdminRequests {
   /// Completes with the error for partitions whose preferred leader has not taken over by then.
   private CompletableFuture<ApiError> awaitElected(
       TopicId topic, Set<Integer> due, long deadlineNanos) {
-    if (System.nanoTime() - deadlineNanos >= 0
-        || due.stream().allMatch(index -> isElected(new PartitionId(topic, index)))) {
-      return Outcomes.refused(
-          Errors.PREFERRED_LEADER_NOT_AVAILABLE,
-          "the preferred leader has not caught up yet; it takes over as soon as it has");
-    }
-    return Outcomes.done().thenComposeAsync(_ -> awaitElected(topic, due, deadlineNanos), LATER);
+    return jobs.run(
+        "kafka-elect-leaders",
+        () -> {
+          while (System.nanoTime() - deadlineNanos < 0
+              && !jobs.isClosed()
+              && !due.stream().allMatch(index -> isElected(new PartitionId(topic, index)))) {
+            LockSupport.parkNanos(ELECTION_POLL_NANOS);
+          }
+          return new ApiError(
+              Errors.PREFERRED_LEADER_NOT_AVAILABLE,
+              "the preferred leader has not caught up yet; it takes over as soon as it has");
+        });
   }
 
   private boolean isElected(PartitionId id) {

@@ -13,6 +13,7 @@ import io.floe.model.transaction.Isolation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
@@ -181,13 +182,24 @@ final class FetchReader {
   }
 
   private <T> void resumeAfter(CompletableFuture<T> pending, Consumer<T> onResult) {
+    Executor readers =
+        task -> {
+          try {
+            executor.execute(task);
+          } catch (RejectedExecutionException e) {
+            if (pending.join() instanceof LogRead unused) {
+              unused.discard();
+            }
+            throw e;
+          }
+        };
     call.whenComplete(
         pending.thenAcceptAsync(
             result -> {
               onResult.accept(result);
               call.time().measure(this::readParts);
             },
-            executor),
+            readers),
         (_, failure) -> {
           if (failure != null) {
             fail(failure);

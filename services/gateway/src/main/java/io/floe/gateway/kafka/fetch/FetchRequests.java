@@ -1,5 +1,8 @@
 package io.floe.gateway.kafka.fetch;
 
+import io.floe.api.jobs.Job;
+import io.floe.api.jobs.Jobs;
+import io.floe.api.jobs.Pace;
 import io.floe.api.log.Log;
 import io.floe.api.security.Access;
 import io.floe.gateway.kafka.protocol.Call;
@@ -10,10 +13,10 @@ import io.floe.gateway.kafka.session.FetchSessions;
 import io.floe.gateway.kafka.session.SessionFetch;
 import io.floe.gateway.network.ResponseMemory;
 import io.floe.gateway.settings.GatewaySettings;
-import io.floe.model.ScheduledTasks;
 import io.floe.model.security.Acl;
 import io.floe.model.security.QuotaKind;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /// Thread-safety: any thread.
 public final class FetchRequests {
   private static final Logger LOG = LoggerFactory.getLogger(FetchRequests.class);
-  private static final long SESSIONS_LOG_MINUTES = 5;
+  private static final Pace SESSIONS_LOG = Pace.every(Duration.ofMinutes(5)).delayed();
 
   private final FetchTargets targets;
   private final LeaderWaits leaderWaits;
@@ -46,6 +49,7 @@ public final class FetchRequests {
   private final Executor readers;
   private final ScheduledExecutorService timer;
   private final FetchSessions sessions;
+  private final Job sessionsLog;
   private FetchSessions.Counts loggedSessions;
   private final Set<DelayedFetch> delayed = ConcurrentHashMap.newKeySet();
   private volatile boolean isShuttingDown;
@@ -58,7 +62,8 @@ public final class FetchRequests {
       GatewaySettings settings,
       ResponseMemory memory,
       Executor readers,
-      ScheduledExecutorService timer) {
+      ScheduledExecutorService timer,
+      Jobs jobs) {
     this.targets = new FetchTargets(log, new Partitions(log));
     this.leaderWaits = leaderWaits;
     this.settings = settings;
@@ -67,12 +72,7 @@ public final class FetchRequests {
     this.timer = timer;
     this.sessions = new FetchSessions(settings.fetchSessions(), new SecureRandom());
     loggedSessions = sessions.counts();
-    var _ =
-        timer.scheduleWithFixedDelay(
-            ScheduledTasks.reportingFailures(this::logSessions),
-            SESSIONS_LOG_MINUTES,
-            SESSIONS_LOG_MINUTES,
-            TimeUnit.MINUTES);
+    sessionsLog = jobs.repeat("kafka-fetch-sessions", SESSIONS_LOG, this::logSessions);
     if (access.isOn()) {
       log.onMetadataChange(() -> follow(log.metadata().security().acls()));
     }
@@ -102,6 +102,7 @@ public final class FetchRequests {
   /// Completes all delayed fetches, and delays no new ones.
   public void beginShutdown() {
     isShuttingDown = true;
+    sessionsLog.close();
     delayed.forEach(DelayedFetch::expire);
   }
 

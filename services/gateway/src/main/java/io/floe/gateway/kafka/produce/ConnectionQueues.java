@@ -81,7 +81,7 @@ public final class ConnectionQueues {
             || !trySchedule(connection, next[0])));
   }
 
-  /// Returns false when the executor has shut down. The caller then runs the remaining tasks,
+  /// Returns false when the executor rejects the task. The caller then runs the remaining tasks,
   /// because they hold request memory.
   private boolean trySchedule(long connection, Task head) {
     if (!head.ready().isDone()) {

@@ -1,8 +1,10 @@
 package io.floe.gateway.kafka.protocol;
 
+import io.floe.api.jobs.Job;
+import io.floe.api.jobs.Jobs;
+import io.floe.api.jobs.Pace;
 import io.floe.api.log.MetadataView;
 import io.floe.model.PartitionId;
-import io.floe.model.ScheduledTasks;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
@@ -14,9 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
@@ -32,15 +31,18 @@ public final class LeaderWaits implements AutoCloseable {
   private static final int WAITS_PER_OUTAGE = 3;
 
   /// Deadlines pass and liveness changes without a change of the metadata.
-  private static final long CHECK_INTERVAL_MILLIS = 50;
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
+
+  /// While no request waits.
+  private static final Pace IDLE = Pace.every(Duration.ofSeconds(1)).delayed();
 
   private final MetadataView log;
   private final long waitNanos;
-  private final ScheduledExecutorService timer;
+  private final Jobs jobs;
+  private final Job checks;
   private final LongSupplier clockNanos;
   private final Set<Wait> waits = ConcurrentHashMap.newKeySet();
   private final Map<PartitionId, Outage> outages = new ConcurrentHashMap<>();
-  private final AtomicBoolean isCheckDue = new AtomicBoolean();
   private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
   private volatile boolean isClosed;
 
@@ -48,7 +50,7 @@ public final class LeaderWaits implements AutoCloseable {
     final CompletableFuture<Void> done = new CompletableFuture<>();
     final long deadlineNanos;
 
-    /// Only the timer's thread changes it.
+    /// Only [#check] changes it.
     final List<Vacancy> left;
 
     Wait(List<Vacancy> left, long deadlineNanos) {
@@ -61,17 +63,13 @@ public final class LeaderWaits implements AutoCloseable {
   private record Outage(int epoch, long sinceNanos) {}
 
   /// @param waitMax the longest wait of a request
-  /// @param timer has one thread, which completes the waits
-  public LeaderWaits(
-      MetadataView log, Duration waitMax, ScheduledExecutorService timer, LongSupplier clockNanos) {
+  public LeaderWaits(MetadataView log, Duration waitMax, Jobs jobs, LongSupplier clockNanos) {
     this.log = log;
     this.waitNanos = waitMax.toNanos();
-    this.timer = timer;
+    this.jobs = jobs;
     this.clockNanos = clockNanos;
+    checks = jobs.repeat("kafka-leader-waits", IDLE, this::check);
     log.onMetadataChange(this::metadataChanged);
-    var _ =
-        timer.scheduleWithFixedDelay(
-            ScheduledTasks.reportingFailures(this::forgetEndedOutages), 1, 1, TimeUnit.SECONDS);
   }
 
   /// Whether the partition is likely to have a leader soon, and has none yet.
@@ -121,7 +119,7 @@ public final class LeaderWaits implements AutoCloseable {
     Wait wait = new Wait(left, clockNanos.getAsLong() + waitNanos);
     waits.add(wait);
     // The metadata may have changed since the check above.
-    checkSoon();
+    checks.wake();
     if (isClosed) {
       wait.done.complete(null);
     }
@@ -130,29 +128,7 @@ public final class LeaderWaits implements AutoCloseable {
 
   private void metadataChanged() {
     if (!waits.isEmpty()) {
-      checkSoon();
-    }
-  }
-
-  private void checkSoon() {
-    schedule(isCheckDue, 0);
-  }
-
-  private void schedule(AtomicBoolean isPending, long delayMillis) {
-    if (!isPending.compareAndSet(false, true)) {
-      return;
-    }
-    Runnable check =
-        () -> {
-          isPending.set(false);
-          check();
-        };
-    try {
-      var _ =
-          timer.schedule(
-              ScheduledTasks.reportingFailures(check), delayMillis, TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException stopped) {
-      close();
+      checks.wake();
     }
   }
 
@@ -167,9 +143,15 @@ public final class LeaderWaits implements AutoCloseable {
       }
     }
     waits.removeIf(wait -> wait.done.isDone());
-    if (!waits.isEmpty()) {
-      schedule(isCheckScheduled, CHECK_INTERVAL_MILLIS);
+    if (!waits.isEmpty() && !isCheckScheduled.getAndSet(true)) {
+      var _ = jobs.after("kafka-leader-waits", CHECK_INTERVAL, this::onCheckDue);
     }
+    forgetEndedOutages();
+  }
+
+  private void onCheckDue() {
+    isCheckScheduled.set(false);
+    checks.wake();
   }
 
   /// A leader that was suspected by mistake may later fail in the same epoch.
@@ -188,6 +170,7 @@ public final class LeaderWaits implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
+    checks.close();
     waits.forEach(wait -> wait.done.complete(null));
   }
 }

@@ -10,6 +10,7 @@ import io.floe.model.share.Acknowledgement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// A session for one fetch, whose acquisitions wait for response memory. It keeps reserved what the
@@ -19,11 +20,14 @@ import java.util.concurrent.atomic.AtomicLong;
 final class BudgetedSession implements ShareSession {
   private final ShareSession session;
   private final ResponseMemory memory;
+  private final Executor afterWait;
   private final AtomicLong heldBytes = new AtomicLong();
 
-  BudgetedSession(ShareSession session, ResponseMemory memory) {
+  /// @param afterWait runs the acquisitions that had to wait, which do not block
+  BudgetedSession(ShareSession session, ResponseMemory memory, Executor afterWait) {
     this.session = session;
     this.memory = memory;
+    this.afterWait = afterWait;
   }
 
   @Override
@@ -32,7 +36,7 @@ final class BudgetedSession implements ShareSession {
     CompletableFuture<Void> granted = new CompletableFuture<>();
     memory.reserve(bytesMax, () -> granted.complete(null));
     // After a wait, on another thread: a release must not run the acquisitions that it admits.
-    return (granted.isDone() ? granted : granted.thenRunAsync(() -> {}))
+    return (granted.isDone() ? granted : granted.thenRunAsync(() -> {}, afterWait))
         .thenCompose(_ -> session.acquire(partition, recordsMax, completesBatch, bytesMax))
         .whenComplete(
             (records, failure) -> {

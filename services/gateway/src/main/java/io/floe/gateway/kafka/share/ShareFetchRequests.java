@@ -176,7 +176,7 @@ public final class ShareFetchRequests {
         permitted.add(id);
       }
     }
-    BudgetedSession budgeted = new BudgetedSession(session, memory);
+    BudgetedSession budgeted = new BudgetedSession(session, memory, timer);
     ShareFetch fetch =
         ShareFetch.start(
             budgeted,

@@ -22,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -80,9 +81,14 @@ final class RebalanceRoutes {
     RebalanceRun run = new RebalanceRun(call.self() + "-" + UUID.randomUUID(), call, plan);
     add(run);
     audit(call, "start-rebalance", "id=" + run.id() + " moves=" + plan.size());
-    Thread.ofVirtual()
-        .name("floe-rebalance")
-        .start(() -> run.run(parallel, Duration.ofSeconds(timeoutSeconds)));
+    try {
+      call.node()
+          .jobs()
+          .run("rebalance")
+          .execute(() -> run.run(parallel, Duration.ofSeconds(timeoutSeconds)));
+    } catch (RejectedExecutionException _) {
+      throw Problem.unavailable("the node is stopping");
+    }
     return Change.accepted(RebalanceRun.url(run.id()), run.status());
   }
 

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -102,12 +103,14 @@ final class RebalanceRun implements Rebalancer.Host {
     return id;
   }
 
-  /// Ends by itself, also after the node has stopped: every remaining move then fails at once.
+  /// Ends with the last move, or when the node stops.
   void run(int parallel, Duration timeout) {
     try {
       new Rebalancer(this, parallel, timeout).run(plan);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
+    } catch (CancellationException _) {
+      cancel();
     } finally {
       finish();
     }
@@ -135,6 +138,14 @@ final class RebalanceRun implements Rebalancer.Host {
   @Override
   public synchronized boolean isCancelled() {
     return isCancelled;
+  }
+
+  /// Ends the wait for the running moves, which would hold up the node's stop.
+  @Override
+  public void progress(int ended, int running) {
+    if (call.node().jobs().isClosed()) {
+      throw new CancellationException();
+    }
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.floe.http.testing.FakeNode;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.MetadataState;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +74,15 @@ class RebalanceRoutesTest {
 
     assertThat(awaitEnd(url, "done").findValuesAsText("problem"))
         .containsExactly("timed out", "timed out", "the partition has rolled to another segment");
+  }
+
+  @Test
+  void endsWhenItsNodeStopsAlthoughAMoveIsRunning() throws InterruptedException {
+    answer.complete(AdminResult.DONE);
+    start("{\"timeoutSeconds\": 3600}");
+    assertThat(asked.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+
+    assertThat(first.jobs.close(Duration.ofMinutes(1))).isEmpty();
   }
 
   @Test
