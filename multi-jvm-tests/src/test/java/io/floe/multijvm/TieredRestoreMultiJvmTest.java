@@ -123,7 +123,7 @@ final class TieredRestoreMultiJvmTest {
         FileTrees.delete(cluster.dataDir(node));
         assertThat(Files.readString(cluster.log(node)))
             .doesNotContain(SeaweedServer.SECRET_KEY)
-            .doesNotContain("tiered storage failed unexpectedly");
+            .doesNotContain("failed unexpectedly");
       }
 
       String dataDir = cluster.dataDir(1).toString();

@@ -133,7 +133,8 @@ final class NodeComponents {
     Executor mayBlock = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
     ReplicaId replica = new ReplicaId(writer.node(), parts.store().incarnation());
     plane = Objects.requireNonNull(parts.plane().get());
-    RemoteTier tier = parts.tiering() == null ? null : new RemoteTier(parts.tiering());
+    RemoteTier tier =
+        parts.tiering() == null ? null : new RemoteTier(parts.tiering(), parts.jobs());
     footers =
         new Footers(
             tier == null ? ObjectSegments.NONE : tier.segments(),

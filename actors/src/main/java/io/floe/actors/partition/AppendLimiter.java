@@ -48,10 +48,10 @@ final class AppendLimiter {
       ByteBuffer batch,
       BatchInfo info,
       long connection,
-      @Nullable TransactionPart transaction,
+      AppendKind kind,
       Runnable onTaken,
       Consumer<AppendResult> onResult) {
-    send(router, batch, info, connection, transaction, new Answer(info, true, onTaken, onResult));
+    send(router, batch, info, connection, kind, new Answer(info, true, onTaken, onResult));
   }
 
   /// The metrics count its records, which may be fewer than its offsets.
@@ -60,13 +60,7 @@ final class AppendLimiter {
     BatchInfo info = BatchInfo.of(batch, 0);
     Answer answer = new Answer(info, true, () -> {}, onResult);
     answer.records = BatchHeader.recordCount(batch, 0);
-    send(
-        router,
-        batch,
-        info,
-        0,
-        new TransactionPart.Mirrored(BatchHeader.baseOffset(batch, 0)),
-        answer);
+    send(router, batch, info, 0, new AppendKind.Mirrored(BatchHeader.baseOffset(batch, 0)), answer);
   }
 
   /// A marker passes the limit: the batches that fill it may be waiting for that marker.
@@ -75,12 +69,18 @@ final class AppendLimiter {
     ByteBuffer batch = PartitionCommand.Append.batchOf(marker);
     BatchInfo info = BatchInfo.of(batch, 0);
     Answer answer = new Answer(info, false, () -> {}, onResult);
-    send(router, batch, info, 0, new TransactionPart.End(marker.number()), answer);
+    send(router, batch, info, 0, new AppendKind.TransactionEnd(marker.number()), answer);
   }
 
   /// Passes on the header of a batch that a listener has refused, and has counted already.
   void sendRefused(ActorRef<PartitionCommand> router, BatchInfo info, Runnable onRecorded) {
-    send(router, EMPTY, info, 0, null, new Answer(info, false, () -> {}, _ -> onRecorded.run()));
+    send(
+        router,
+        EMPTY,
+        info,
+        0,
+        AppendKind.Plain.PLAIN,
+        new Answer(info, false, () -> {}, _ -> onRecorded.run()));
   }
 
   private void send(
@@ -88,7 +88,7 @@ final class AppendLimiter {
       ByteBuffer batch,
       BatchInfo info,
       long connection,
-      @Nullable TransactionPart transaction,
+      AppendKind kind,
       Answer answer) {
     int sizeBytes = info.sizeBytes();
     long pending = pendingBytes.addAndGet(sizeBytes);
@@ -103,8 +103,7 @@ final class AppendLimiter {
     }
     router.tell(
         new PartitionCommand.Append(
-                isOverload ? EMPTY : batch, info, connection, isOverload, answer)
-            .as(transaction));
+            isOverload ? EMPTY : batch, info, connection, isOverload, kind, answer));
     if (isStopped) {
       // stop() may have run before this append was registered.
       answer.unknown();

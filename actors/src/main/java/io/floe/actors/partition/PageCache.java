@@ -15,6 +15,7 @@ import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 
 /// The index pages of archives that were used last. Readers of the same page share its load.
 ///
@@ -49,9 +50,7 @@ final class PageCache {
       heldBytes -= page == null ? 0 : page.heapBytes();
       page =
           new Page(
-              (long) HEAP_FACTOR * root.pageBytes(),
-              CompletableFuture.supplyAsync(
-                  () -> load(root, archive.sealed().endOffset()), executor));
+              (long) HEAP_FACTOR * root.pageBytes(), startLoad(root, archive.sealed().endOffset()));
       pages.put(root.key(), page);
       heldBytes += page.heapBytes();
       while (heldBytes > budgetBytes && pages.size() > 1) {
@@ -59,6 +58,15 @@ final class PageCache {
       }
     }
     return page.entries();
+  }
+
+  private CompletableFuture<List<SegmentRecord>> startLoad(
+      RemoteSegment.Archived root, long endOffset) {
+    try {
+      return CompletableFuture.supplyAsync(() -> load(root, endOffset), executor);
+    } catch (RejectedExecutionException e) {
+      return CompletableFuture.failedFuture(SegmentSource.causeOf(e));
+    }
   }
 
   private List<SegmentRecord> load(RemoteSegment.Archived root, long endOffset) {

@@ -36,25 +36,34 @@ sealed interface PartitionCommand {
   ///   must not pass as its first; `batch` is empty then
   /// @param connection as in [WriterEvent.Append]
   /// @param logAppendTime the time that [#timestamped] has given the batch, else -1
-  /// @param transaction null for a batch outside a transaction
   record Append(
       ByteBuffer batch,
       BatchInfo info,
       long connection,
       boolean isOverload,
       long logAppendTime,
-      @Nullable TransactionPart transaction,
+      AppendKind kind,
       Appender onResult)
       implements PartitionCommand, SegmentWriterCommand {
     Append(
         ByteBuffer batch, BatchInfo info, long connection, boolean isOverload, Appender onResult) {
-      this(batch, info, connection, isOverload, AppendResult.Acked.NO_TIME, null, onResult);
+      this(batch, info, connection, isOverload, AppendKind.Plain.PLAIN, onResult);
+    }
+
+    Append(
+        ByteBuffer batch,
+        BatchInfo info,
+        long connection,
+        boolean isOverload,
+        AppendKind kind,
+        Appender onResult) {
+      this(batch, info, connection, isOverload, AppendResult.Acked.NO_TIME, kind, onResult);
     }
 
     static Append of(Marker marker, Appender onResult) {
       ByteBuffer batch = batchOf(marker);
-      return new Append(batch, BatchInfo.of(batch, 0), 0, false, onResult)
-          .as(new TransactionPart.End(marker.number()));
+      AppendKind kind = new AppendKind.TransactionEnd(marker.number());
+      return new Append(batch, BatchInfo.of(batch, 0), 0, false, kind, onResult);
     }
 
     static ByteBuffer batchOf(Marker marker) {
@@ -66,18 +75,12 @@ sealed interface PartitionCommand {
           System.currentTimeMillis());
     }
 
-    Append as(@Nullable TransactionPart part) {
-      return part == null
-          ? this
-          : new Append(batch, info, connection, isOverload, logAppendTime, part, onResult);
-    }
-
     /// Sets the time of a batch that is marked `LogAppendTime`. The writer does it as it assigns
     /// offsets, so that timestamps follow the order of offsets whichever connections are writing.
     Append timestamped(LongSupplier clock) {
       int position = batch.position();
       if (!batch.hasRemaining()
-          || transaction instanceof TransactionPart.Mirrored
+          || kind instanceof AppendKind.Mirrored
           || !BatchHeader.isLogAppendTime(batch, position)) {
         return this;
       }
@@ -86,23 +89,22 @@ sealed interface PartitionCommand {
         BatchHeader.setMaxTimestamp(batch, position, now);
       }
       return new Append(
-          batch, BatchInfo.of(batch, position), connection, isOverload, now, transaction, onResult);
+          batch, BatchInfo.of(batch, position), connection, isOverload, now, kind, onResult);
     }
 
     long expectedOffset() {
-      return transaction instanceof TransactionPart.Mirrored(long offset)
-          ? offset
-          : MirrorGate.FROM_CLIENT;
+      return kind instanceof AppendKind.Mirrored(long offset) ? offset : MirrorGate.FROM_CLIENT;
     }
 
     WriterEvent event(long token) {
-      return switch (transaction) {
-        case null -> new WriterEvent.Append(token, info, connection);
-        case TransactionPart.Mirrored _ -> new WriterEvent.Append(token, info);
-        case TransactionPart.Records(TransactionalWrite write) ->
+      return switch (kind) {
+        case AppendKind.Plain _ -> new WriterEvent.Append(token, info, connection);
+        case AppendKind.Mirrored _ -> new WriterEvent.Append(token, info);
+        case AppendKind.Transactional(TransactionalWrite write) ->
             new WriterEvent.AppendTransactional(
                 token, info, connection, write.transactionalId(), write.addsPartition());
-        case TransactionPart.End(int number) -> new WriterEvent.AppendMarker(token, info, number);
+        case AppendKind.TransactionEnd(int number) ->
+            new WriterEvent.AppendMarker(token, info, number);
       };
     }
 
@@ -110,7 +112,7 @@ sealed interface PartitionCommand {
     Append taken() {
       onResult.taken();
       return new Append(
-          AppendLimiter.EMPTY, info, connection, isOverload, logAppendTime, transaction, onResult);
+          AppendLimiter.EMPTY, info, connection, isOverload, logAppendTime, kind, onResult);
     }
 
     /// The same with a batch of its own, while there is memory for that. Whoever waits for long
@@ -123,7 +125,7 @@ sealed interface PartitionCommand {
       }
       ByteBuffer copy = ByteBuffer.allocate(sizeBytes).put(batch.duplicate()).flip();
       onResult.copied(() -> CopiedBatches.give(sizeBytes));
-      return new Append(copy, info, connection, isOverload, logAppendTime, transaction, onResult);
+      return new Append(copy, info, connection, isOverload, logAppendTime, kind, onResult);
     }
   }
 

@@ -7,6 +7,7 @@ import io.floe.storage.StoreException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
 
 /// A place from which the batches of segments can be read.
 ///
@@ -34,6 +35,10 @@ interface SegmentSource {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof StoreException expected) {
       return expected;
+    }
+    if (cause instanceof RejectedExecutionException busy) {
+      return new StoreException(
+          StoreException.Category.IO, String.valueOf(busy.getMessage()), busy);
     }
     throw new CompletionException(cause);
   }

@@ -1,5 +1,6 @@
 package io.floe.actors.partition;
 
+import io.floe.api.jobs.StopSignal;
 import io.floe.consensus.isolation.OutcomeList;
 import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.tiering.TieringException;
@@ -20,7 +21,6 @@ import io.floe.storage.remote.SegmentUpload;
 import io.floe.storage.remote.UploadSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Uploads sealed segments, which it reads from the local store or from peers.
@@ -30,17 +30,16 @@ public final class SegmentUploads {
   private final PartitionShared shared;
   private final ObjectStore store;
   private final SegmentSource replicas;
-  private final BooleanSupplier isStopped;
+  private final StopSignal stop;
   private final UploadWatch watch;
 
-  /// @param isStopped ends running uploads. Their threads must not be interrupted, because that
-  ///   would close the store's file channels
+  /// @param stop ends running uploads; its cause must be a [StoreException]
   public SegmentUploads(
-      PartitionShared shared, ObjectStore store, UploadWatch watch, BooleanSupplier isStopped) {
+      PartitionShared shared, ObjectStore store, UploadWatch watch, StopSignal stop) {
     this.watch = watch;
     this.shared = shared;
     this.store = store;
-    this.isStopped = isStopped;
+    this.stop = stop;
     replicas = LocalSegmentSource.of(shared);
   }
 
@@ -81,7 +80,8 @@ public final class SegmentUploads {
               producerState,
               stoppable(
                   progress,
-                  (offset, end, maxBytes) -> join(replicas.read(segment, offset, end, maxBytes)))),
+                  (offset, end, maxBytes) ->
+                      awaitSlice(replicas.read(segment, offset, end, maxBytes)))),
           outcomes == null
               ? sealed.endOffset()
               : Math.min(sealed.endOffset(), outcomes.firstOpenOffset()));
@@ -144,7 +144,7 @@ public final class SegmentUploads {
   private UploadSource.Batches stoppable(
       UploadWatch.Upload progress, UploadSource.Batches batches) {
     return (offset, end, maxBytes) -> {
-      if (isStopped.getAsBoolean()) {
+      if (stop.isStopped()) {
         throw new StoreException(StoreException.Category.IO, "the node is stopping");
       }
       LogSlice slice = batches.read(offset, end, maxBytes);
@@ -177,9 +177,19 @@ public final class SegmentUploads {
     return bytes;
   }
 
-  private static <T> T join(CompletableFuture<T> future) throws StoreException {
+  private LogSlice awaitSlice(CompletableFuture<LogSlice> read) throws StoreException {
     try {
-      return future.join();
+      return join(read);
+    } catch (StoreException e) {
+      // After a stop, the read may still succeed.
+      var _ = read.thenAccept(LogSlice::close);
+      throw e;
+    }
+  }
+
+  private <T> T join(CompletableFuture<T> future) throws StoreException {
+    try {
+      return stop.await(future);
     } catch (CompletionException e) {
       throw SegmentSource.causeOf(e);
     }

@@ -408,8 +408,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
 
   /// The open segment keeps `floe.durability=written` after its topic has changed to `synced`.
   private boolean needsSyncedSegment(PartitionCommand.Append append) {
-    return append.transaction() instanceof TransactionPart.Records
-        && segment.spec().isSyncedLater();
+    return append.kind() instanceof AppendKind.Transactional && segment.spec().isSyncedLater();
   }
 
   private LoggingEventBuilder log(Level level) {

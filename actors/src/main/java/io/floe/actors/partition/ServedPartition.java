@@ -174,7 +174,7 @@ final class ServedPartition implements PartitionLog {
       long connection,
       Runnable onTaken,
       Consumer<AppendResult> onResult) {
-    send(batch, info, null, connection, onTaken, onResult);
+    send(batch, info, AppendKind.Plain.PLAIN, connection, onTaken, onResult);
   }
 
   @Override
@@ -185,13 +185,13 @@ final class ServedPartition implements PartitionLog {
       long connection,
       Runnable onTaken,
       Consumer<AppendResult> onResult) {
-    send(batch, info, new TransactionPart.Records(write), connection, onTaken, onResult);
+    send(batch, info, new AppendKind.Transactional(write), connection, onTaken, onResult);
   }
 
   private void send(
       ByteBuffer batch,
       BatchInfo info,
-      @Nullable TransactionPart transaction,
+      AppendKind kind,
       long connection,
       Runnable onTaken,
       Consumer<AppendResult> onResult) {
@@ -203,13 +203,7 @@ final class ServedPartition implements PartitionLog {
       return;
     }
     appends.send(
-        router,
-        batch,
-        info,
-        connection,
-        transaction,
-        onTaken,
-        duplicateTimes.around(batch, onResult));
+        router, batch, info, connection, kind, onTaken, duplicateTimes.around(batch, onResult));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.floe.actors.tiering;
 
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.api.admin.ClusterView;
+import io.floe.api.jobs.StopSignal;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.Refusal;
@@ -11,30 +12,30 @@ import io.floe.consensus.tiering.TieringException;
 import io.floe.consensus.tiering.TieringHost;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.MetadataState;
+import io.floe.storage.StoreException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 
-/// The metadata quorum and the clock, for the threads of tiered storage.
+/// The metadata quorum and the clock, for the jobs of tiered storage.
 ///
 /// Thread-safety: any thread that may block.
 final class NodeHost implements TieringHost {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  final StopSignal stopSignal = new StopSignal();
 
   private final Supplier<MetadataState> metadata;
   private final ActorRef<MetadataProtocol> metadataLog;
   private final Scheduler scheduler;
   private final boolean isSecured;
   private final SecureRandom random = new SecureRandom();
-  private final CountDownLatch stopSignal = new CountDownLatch(1);
 
   NodeHost(
       Supplier<MetadataState> metadata,
@@ -80,7 +81,7 @@ final class NodeHost implements TieringHost {
   private <T> T ask(org.apache.pekko.japi.function.Function<ActorRef<T>, MetadataProtocol> message)
       throws TieringException {
     try {
-      return AskPattern.ask(metadataLog, message, TIMEOUT, scheduler).toCompletableFuture().join();
+      return stopSignal.await(AskPattern.ask(metadataLog, message, TIMEOUT, scheduler));
     } catch (CompletionException | IllegalStateException e) {
       throw new TieringException("the metadata quorum did not answer", false, e);
     }
@@ -104,18 +105,18 @@ final class NodeHost implements TieringHost {
   /// Returns false, at once, when the node is stopping.
   boolean pause(long millis) {
     try {
-      return !stopSignal.await(millis, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      stopSignal.sleep(Duration.ofMillis(millis));
+      return true;
+    } catch (CompletionException _) {
       return false;
     }
   }
 
   boolean isStopped() {
-    return stopSignal.getCount() == 0;
+    return stopSignal.isStopped();
   }
 
   void stop() {
-    stopSignal.countDown();
+    stopSignal.stop(new StoreException(StoreException.Category.IO, "the node is stopping"));
   }
 }

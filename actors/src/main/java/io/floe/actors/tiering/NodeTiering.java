@@ -6,7 +6,12 @@ import io.floe.actors.partition.PartitionShared;
 import io.floe.actors.partition.Retention;
 import io.floe.actors.partition.SegmentUploads;
 import io.floe.actors.partition.UploadWatch;
+import io.floe.actors.tiering.TieringMonitor.Activity;
 import io.floe.api.admin.TieringAdmin;
+import io.floe.api.jobs.Job;
+import io.floe.api.jobs.Jobs;
+import io.floe.api.jobs.Pace;
+import io.floe.consensus.tiering.PartitionLeaders;
 import io.floe.consensus.tiering.TieringException;
 import io.floe.model.ObjectKey;
 import io.floe.model.metadata.MetadataState;
@@ -18,8 +23,8 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Scheduler;
 import org.jspecify.annotations.Nullable;
 
-/// Tiered storage on one node. Its work waits for the object store, so it has threads of its own
-/// instead of actors. A node without `floe.tiering.url` starts none.
+/// Tiered storage on one node. Its work waits for the object store, so it runs as jobs instead of
+/// actors. A node without `floe.tiering.url` starts none.
 ///
 /// Thread-safety: any thread.
 public final class NodeTiering {
@@ -67,19 +72,31 @@ public final class NodeTiering {
     if (tier != null) {
       node.findings().register(watch);
       node.metrics().register(watch);
-      SegmentUploads uploads = uploads(tier);
-      WriterId self = parts.shared().self();
-      Thread.Builder threads = Thread.ofPlatform().daemon();
-      threads.name("floe-tiering-evict").start(new Evictor(parts, tier, host, uploads, monitor));
-      threads.name("floe-tiering-upload").start(new Uploader(self, tier, host, uploads, monitor));
-      threads
-          .name("floe-tiering-points")
-          .start(new PointCoordinator(self.node(), tier, host, leaders, monitor));
+      startJobs(tier, leaders);
     }
   }
 
+  private void startJobs(RemoteTier tier, PartitionLeaders leaders) {
+    Jobs jobs = tier.jobs;
+    SegmentUploads uploads = uploads(tier);
+    WriterId self = parts.shared().self();
+
+    Evictor evictor = new Evictor(parts, tier, host, uploads, monitor);
+    Job eviction = jobs.repeat("tiering-evict", Pace.ON_DEMAND, evictor);
+    monitor.add(Activity.EVICTION, eviction);
+    StoreCheck check = new StoreCheck(tier, host, monitor, eviction);
+    monitor.add(Activity.STORE, jobs.repeat("tiering-store", StoreCheck.PACE, check));
+
+    Uploader uploader = new Uploader(self, tier, host, uploads, monitor);
+    monitor.add(Activity.UPLOAD, jobs.repeat("tiering-upload", Uploader.PACE, uploader));
+
+    PointCoordinator points = new PointCoordinator(self.node(), tier, host, leaders, monitor);
+    monitor.add(Activity.SWEEP, points.sweeper);
+    monitor.add(Activity.POINT, jobs.repeat("tiering-points", points.pace(), points));
+  }
+
   private SegmentUploads uploads(RemoteTier remote) {
-    return new SegmentUploads(parts.shared(), remote.store, watch, host::isStopped);
+    return new SegmentUploads(parts.shared(), remote.store, watch, host.stopSignal);
   }
 
   /// Uploads the output of a rewrite. Blocks.
@@ -98,7 +115,9 @@ public final class NodeTiering {
     return object;
   }
 
+  /// Ends the waits of all its work, for which [Jobs#close] then waits.
   public void stop() {
+    monitor.closeJobs(); // First, so that they do not report the stop as a failure.
     host.stop();
     if (tier != null) {
       tier.close();

@@ -22,6 +22,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /// The implementation of [TieringAdmin]. Each operation blocks a virtual thread of its own.
@@ -32,13 +34,19 @@ final class NodeTieringAdmin implements TieringAdmin {
   private final NodeHost host;
   private final TieringMonitor monitor;
   private final TieringHealth health;
+  private final Executor verifications;
   private @Nullable ObjectVerifier verifier;
+
+  private interface Change {
+    void run() throws TieringException;
+  }
 
   NodeTieringAdmin(RemoteTier tier, NodeHost host, TieringMonitor monitor, TieringHealth health) {
     this.tier = tier;
     this.host = host;
     this.monitor = monitor;
     this.health = health;
+    verifications = tier.jobs.pool("tiering-verify", 1, 1);
   }
 
   @Override
@@ -48,7 +56,7 @@ final class NodeTieringAdmin implements TieringAdmin {
 
   @Override
   public CompletionStage<TieringStatus> status(Caller caller) {
-    return CompletableFuture.supplyAsync(this::describe, Thread::startVirtualThread);
+    return tier.jobs.run("tiering-admin", this::describe);
   }
 
   private TieringStatus describe() {
@@ -116,8 +124,13 @@ final class NodeTieringAdmin implements TieringAdmin {
                   "another kind of verification is running on this node"));
     }
     if (!validateOnly) {
-      verifier = new ObjectVerifier(tier, host, monitor, isDeep);
-      Thread.ofPlatform().daemon().name("floe-tiering-verify").start(verifier);
+      ObjectVerifier next = new ObjectVerifier(tier, host, monitor, isDeep);
+      try {
+        verifications.execute(next);
+      } catch (RejectedExecutionException e) {
+        return CompletableFuture.failedStage(e);
+      }
+      verifier = next;
     }
     return CompletableFuture.completedStage(AdminResult.DONE);
   }
@@ -165,14 +178,15 @@ final class NodeTieringAdmin implements TieringAdmin {
   }
 
   /// Runs a step that takes objects from another cluster, which must be related and dead.
-  private CompletionStage<AdminResult> change(String clusterId, TieringMonitor.Step step) {
+  private CompletionStage<AdminResult> change(String clusterId, Change step) {
     if (!ClusterId.isRelative(host.metadata().clusterId(), clusterId)) {
       return CompletableFuture.completedStage(
           new AdminResult.Refused(
               AdminResult.Reason.INVALID_REQUEST,
               "that is not the id of another cluster that was restored from this one, or from which this one descends"));
     }
-    return CompletableFuture.supplyAsync(
+    return tier.jobs.run(
+        "tiering-admin",
         () -> {
           try {
             tier.catalog.requireDead(clusterId, host.nowMillis());
@@ -182,7 +196,6 @@ final class NodeTieringAdmin implements TieringAdmin {
             return new AdminResult.Refused(
                 AdminResult.Reason.CONFLICT, String.valueOf(e.getMessage()));
           }
-        },
-        Thread::startVirtualThread);
+        });
   }
 }

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// One run of `floe tiering verify`, on a thread of its own.
+/// One run of `floe tiering verify`.
 ///
 /// Thread-safety: [#report] from any thread.
 final class ObjectVerifier implements Runnable, ObjectAudit.Listener {

@@ -1,25 +1,31 @@
 package io.floe.actors.tiering;
 
+import io.floe.api.jobs.Job;
+import io.floe.api.jobs.Pace;
 import io.floe.consensus.tiering.PartitionLeaders;
 import io.floe.consensus.tiering.PointWriter;
 import io.floe.consensus.tiering.Sweep;
 import io.floe.consensus.tiering.TieringException;
 import io.floe.consensus.tiering.TieringRules;
+import io.floe.model.Backoff;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TieringState;
+import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The thread that writes restore points and starts sweeps while its node leads the metadata
-/// quorum.
-final class PointCoordinator implements Runnable {
+/// The job that writes restore points and begins sweeps while its node leads the metadata quorum.
+final class PointCoordinator implements Job.Step {
   private static final Logger LOG = LoggerFactory.getLogger(PointCoordinator.class);
-  private static final long POLL_MILLIS = 250;
+  private static final Duration POLL = Duration.ofMillis(250);
   private static final long RETRY_MILLIS = 10_000;
+
+  /// Finishes the sweeps. That of a large store takes longer than the interval of the points.
+  final Job sweeper;
 
   private final NodeId self;
   private final RemoteTier tier;
@@ -27,8 +33,8 @@ final class PointCoordinator implements Runnable {
   private final TieringMonitor monitor;
   private final PointWriter writer;
 
-  /// A sweep of a large store takes longer than the interval of the points.
-  private final AtomicBoolean isSweeping = new AtomicBoolean();
+  /// From its beginning until it has ended.
+  private volatile @Nullable Sweep begun;
 
   private long sweep;
 
@@ -43,35 +49,30 @@ final class PointCoordinator implements Runnable {
     this.host = host;
     this.monitor = monitor;
     writer = new PointWriter(tier.bucket, host, leaders, tier.settings.points(), TieringRules.SAFE);
+    sweeper = tier.jobs.repeat("tiering-sweep", Pace.ON_DEMAND, this::finishSweep);
+  }
+
+  Pace pace() {
+    long retryMillis = Math.min(RETRY_MILLIS, tier.settings.points().intervalMillis());
+    return Pace.of(POLL, Backoff.constant(Duration.ofMillis(retryMillis))).delayed();
   }
 
   @Override
-  public void run() {
-    boolean isWorking = true;
-    while (host.pause(
-        isWorking
-            ? POLL_MILLIS
-            : Math.min(RETRY_MILLIS, tier.settings.points().intervalMillis()))) {
-      isWorking = monitor.run(TieringMonitor.Activity.POINT, this::step);
-    }
-  }
-
-  private void step() throws TieringException {
+  public void run() throws TieringException {
     MetadataState state = host.metadata();
     if (state.tiering().sweep() > sweep) {
       sweep = state.tiering().sweep();
-      monitor.set(TieringMonitor.Activity.SWEEP, null); // Another node reports on the later one.
+      sweeper.wake(); // An empty step ends its problem; another node reports on the later sweep.
     }
     if (!state.featureLevel().isAtLeast(FeatureLevel.TIERING)
         || !writer.isDue()
         || !self.equals(host.metadataLeader())) {
       return;
     }
-    if (writer.isSweepDue() && !isSweeping.get()) {
-      Sweep begun = Sweep.begin(tier.bucket, host, writer, TieringRules.SAFE);
+    if (writer.isSweepDue() && begun == null) {
+      begun = Sweep.begin(tier.bucket, host, writer, TieringRules.SAFE);
       sweep = host.metadata().tiering().sweep();
-      isSweeping.set(true);
-      Thread.ofPlatform().daemon().name("floe-tiering-sweep").start(() -> finish(begun));
+      sweeper.wake();
     } else {
       var _ = writer.write();
     }
@@ -82,18 +83,20 @@ final class PointCoordinator implements Runnable {
         .log("wrote a restore point");
   }
 
-  private void finish(Sweep begun) {
-    var _ =
-        monitor.run(
-            TieringMonitor.Activity.SWEEP,
-            () -> {
-              Sweep.Result result = begun.delete();
-              monitor.sweptObjects.add(result.objects());
-              LOG.atInfo()
-                  .addKeyValue("objects", result.objects())
-                  .addKeyValue("bytes", result.bytes())
-                  .log("swept the object store");
-            });
-    isSweeping.set(false);
+  private void finishSweep() throws TieringException {
+    Sweep current = begun;
+    if (current == null) {
+      return;
+    }
+    try {
+      Sweep.Result result = current.delete();
+      monitor.sweptObjects.add(result.objects());
+      LOG.atInfo()
+          .addKeyValue("objects", result.objects())
+          .addKeyValue("bytes", result.bytes())
+          .log("swept the object store");
+    } finally {
+      begun = null;
+    }
   }
 }

@@ -1,14 +1,11 @@
 package io.floe.actors.tiering;
 
 import io.floe.actors.partition.ObjectSegments;
+import io.floe.api.jobs.Jobs;
 import io.floe.consensus.tiering.Catalog;
 import io.floe.model.ObjectKey;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /// A node's object store with its read cache. It exists before the partitions, which read from it.
 ///
@@ -17,7 +14,12 @@ public final class RemoteTier implements AutoCloseable {
   /// Each blocks in a request. Further loads wait, within the cache's budget.
   private static final int LOADERS = 32;
 
+  /// Enough for a lookup in each partition of a large node. Further reads fail, and are repeated by
+  /// their clients.
+  private static final int WAITING_LOADS_MAX = 65_536;
+
   final TieringSettings settings;
+  final Jobs jobs;
   final MeteredStore store;
   final StoreBucket bucket;
   final Catalog catalog;
@@ -27,32 +29,19 @@ public final class RemoteTier implements AutoCloseable {
 
   private final ObjectSegments segments;
 
-  public RemoteTier(TieringSettings settings) {
+  public RemoteTier(TieringSettings settings, Jobs jobs) {
     this.settings = settings;
+    this.jobs = jobs;
     store = new MeteredStore(settings.openStore());
-    bucket = new StoreBucket(store);
+    bucket = new StoreBucket(store, jobs.run("tiering-delete"));
     catalog = new Catalog(bucket);
     segments =
         ObjectSegments.of(
             store,
             bucket,
             settings.cacheBytes(),
-            pool("floe-tiering-read-", LOADERS),
+            jobs.pool("tiering-read", LOADERS, WAITING_LOADS_MAX),
             damaged::add);
-  }
-
-  /// Its threads end when they are idle, so it needs no shutdown.
-  static Executor pool(String name, int threads) {
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
-            threads,
-            threads,
-            10,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            Thread.ofPlatform().daemon().name(name, 0).factory());
-    pool.allowCoreThreadTimeOut(true);
-    return pool;
   }
 
   public ObjectSegments segments() {

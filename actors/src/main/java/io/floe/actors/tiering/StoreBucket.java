@@ -11,15 +11,19 @@ import io.floe.storage.remote.ObjectCheck;
 import io.floe.storage.remote.SegmentObject;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
 
 /// An [ObjectStore] as the cores see it.
-public record StoreBucket(ObjectStore store) implements Bucket {
+///
+/// @param deleters runs the deletions of [#deleteAll]
+public record StoreBucket(ObjectStore store, Executor deleters) implements Bucket {
   /// A deletion takes a round trip. S3's request for many keys is missing from some servers.
   static final int DELETERS = 16;
+
+  /// For a tool without a node. It makes every request on the caller's thread.
+  public StoreBucket(ObjectStore store) {
+    this(store, Runnable::run);
+  }
 
   /// Carries a visitor's failure through the store.
   private static final class Aborted extends RuntimeException {
@@ -83,28 +87,7 @@ public record StoreBucket(ObjectStore store) implements Bucket {
 
   @Override
   public void deleteAll(List<String> keys) throws TieringException {
-    Queue<String> left = new ConcurrentLinkedQueue<>(keys);
-    Queue<Exception> failures = new ConcurrentLinkedQueue<>();
-    try (ExecutorService deleters = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (int i = 0; i < Math.min(DELETERS, keys.size()); i++) {
-        deleters.execute(() -> deleteEach(left, failures));
-      }
-    }
-    switch (failures.peek()) {
-      case null -> {}
-      case ObjectStoreException e -> throw failure(e);
-      case Exception e -> throw new IllegalStateException(e);
-    }
-  }
-
-  private void deleteEach(Queue<String> left, Queue<Exception> failures) {
-    try {
-      for (String key = left.poll(); key != null && failures.isEmpty(); key = left.poll()) {
-        store.delete(key);
-      }
-    } catch (ObjectStoreException | RuntimeException e) {
-      failures.add(e);
-    }
+    new ParallelWorkers(deleters, DELETERS).forEach(keys, this::delete);
   }
 
   /// Reads a segment's footer from the store, and if `isDeep` all of it.

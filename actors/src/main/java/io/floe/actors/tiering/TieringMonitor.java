@@ -1,6 +1,6 @@
 package io.floe.actors.tiering;
 
-import io.floe.consensus.tiering.TieringException;
+import io.floe.api.jobs.Job;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What currently fails in a node's tiered storage, and what it has done. It logs each change once.
+/// The jobs of a node's tiered storage, and what they have done.
 ///
 /// Thread-safety: any thread.
 final class TieringMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(TieringMonitor.class);
 
-  /// What can fail.
+  /// A job, and how a finding describes its failure.
   enum Activity {
     STORE("the object store cannot be used"),
     UPLOAD("uploads fail"),
@@ -30,11 +30,6 @@ final class TieringMonitor {
     }
   }
 
-  /// Work that may fail.
-  interface Step {
-    void run() throws TieringException;
-  }
-
   final LongAdder evictedSegments = new LongAdder();
   final LongAdder sweptObjects = new LongAdder();
   volatile int backlog;
@@ -42,28 +37,23 @@ final class TieringMonitor {
   /// Whether the last check of the store succeeded; false before the first.
   volatile boolean isStoreUp;
 
-  private final Map<Activity, String> problems = new ConcurrentHashMap<>();
+  private final Map<Activity, Job> jobs = new ConcurrentHashMap<>();
   private final BooleanSupplier isStopped;
 
   TieringMonitor(BooleanSupplier isStopped) {
     this.isStopped = isStopped;
   }
 
-  /// Runs a step and records how it ended. A bug in it stops no thread.
-  boolean run(Activity activity, Step step) {
-    try {
-      step.run();
-      set(activity, null);
-      return true;
-    } catch (TieringException e) {
-      set(activity, String.valueOf(e.getMessage()));
-    } catch (RuntimeException e) {
-      set(activity, unexpected(e));
-    }
-    return false;
+  void add(Activity activity, Job job) {
+    jobs.put(activity, job);
   }
 
-  /// Logs a bug, and returns its description.
+  @Nullable String problem(Activity activity) {
+    Job job = jobs.get(activity);
+    return job == null ? null : job.problem();
+  }
+
+  /// Logs a bug in work that is no job's step, and returns its description.
   String unexpected(Throwable failure) {
     if (!isStopped.getAsBoolean()) {
       LOG.atError().setCause(failure).log("tiered storage failed unexpectedly");
@@ -71,21 +61,7 @@ final class TieringMonitor {
     return failure.toString();
   }
 
-  void set(Activity activity, @Nullable String problem) {
-    if (isStopped.getAsBoolean()) {
-      return;
-    }
-    if (activity == Activity.STORE) {
-      isStoreUp = problem == null;
-    }
-    if (problem == null && problems.remove(activity) != null) {
-      LOG.atInfo().log("no longer true: {}", activity.failure);
-    } else if (problem != null && problems.put(activity, problem) == null) {
-      LOG.atWarn().addKeyValue("cause", problem).log("{}; retrying", activity.failure);
-    }
-  }
-
-  @Nullable String problem(Activity activity) {
-    return problems.get(activity);
+  void closeJobs() {
+    jobs.values().forEach(Job::close);
   }
 }

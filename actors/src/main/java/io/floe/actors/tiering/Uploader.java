@@ -1,30 +1,36 @@
 package io.floe.actors.tiering;
 
 import io.floe.actors.partition.SegmentUploads;
+import io.floe.api.jobs.Job;
+import io.floe.api.jobs.Pace;
 import io.floe.consensus.metadata.core.TieringCommand;
 import io.floe.consensus.tiering.TieringException;
 import io.floe.consensus.tiering.UploadQueue;
+import io.floe.model.Backoff;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.RemoteSegment;
 import io.floe.model.metadata.WriterId;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 
-/// The thread that runs a node's [UploadQueue].
-final class Uploader implements Runnable {
+/// The job that runs a node's [UploadQueue].
+final class Uploader implements Job.Step {
   /// Enough for the small objects of many partitions, whose time is the store's latency.
   private static final int UPLOADS_MAX = 8;
 
-  /// The uploads that end within this time share a metadata entry.
-  private static final long POLL_MILLIS = 100;
+  /// The uploads that end within one interval share a metadata entry.
+  static final Pace PACE =
+      Pace.of(Duration.ofMillis(100), Backoff.constant(Duration.ofSeconds(1))).delayed();
 
   private final RemoteTier tier;
   private final NodeHost host;
   private final SegmentUploads uploads;
   private final TieringMonitor monitor;
   private final UploadQueue queue;
-  private final Executor workers = RemoteTier.pool("floe-tiering-upload-", UPLOADS_MAX);
+  private final Executor workers;
   private MetadataState followed = MetadataState.EMPTY;
   private int running;
 
@@ -39,17 +45,11 @@ final class Uploader implements Runnable {
     this.uploads = uploads;
     this.monitor = monitor;
     queue = new UploadQueue(self);
+    workers = tier.jobs.pool("tiering-upload", UPLOADS_MAX, UPLOADS_MAX);
   }
 
   @Override
-  public void run() {
-    boolean isWorking = true;
-    while (host.pause(isWorking ? POLL_MILLIS : 10 * POLL_MILLIS)) {
-      isWorking = monitor.run(TieringMonitor.Activity.UPLOAD, this::step);
-    }
-  }
-
-  private void step() throws TieringException {
+  public void run() throws TieringException {
     TieringCommand commit;
     synchronized (this) {
       follow();
@@ -90,8 +90,13 @@ final class Uploader implements Runnable {
         return;
       }
       PartitionRecord partition = Objects.requireNonNull(followed.partition(job.key().partition()));
-      running++;
-      workers.execute(() -> upload(job, partition));
+      try {
+        workers.execute(() -> upload(job, partition));
+        running++;
+      } catch (RejectedExecutionException e) {
+        queue.failed(job, String.valueOf(e.getMessage()), host.nowMillis());
+        return;
+      }
     }
   }
 

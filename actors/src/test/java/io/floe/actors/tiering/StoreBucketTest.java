@@ -12,6 +12,8 @@ import io.floe.testsupport.Waits;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -59,7 +61,7 @@ final class StoreBucketTest {
           }
         };
 
-    new StoreBucket(new Deleting(waitsForTheOthers)).deleteAll(KEYS);
+    new StoreBucket(new Deleting(waitsForTheOthers), Thread::startVirtualThread).deleteAll(KEYS);
 
     assertThat(deleted).containsExactlyInAnyOrderElementsOf(KEYS);
   }
@@ -73,9 +75,22 @@ final class StoreBucketTest {
           throw new ObjectStoreException(Kind.DENIED, "access is denied");
         };
 
-    assertThatThrownBy(() -> new StoreBucket(new Deleting(denied)).deleteAll(KEYS))
+    assertThatThrownBy(
+            () -> new StoreBucket(new Deleting(denied), Thread::startVirtualThread).deleteAll(KEYS))
         .isInstanceOf(TieringException.class)
         .hasMessage("access is denied");
     assertThat(attempts).hasValueBetween(1, StoreBucket.DELETERS);
+  }
+
+  @Test
+  void failsWhenTheNodeTakesNoMoreWork() {
+    Executor closed =
+        _ -> {
+          throw new RejectedExecutionException("the node is stopping");
+        };
+
+    assertThatThrownBy(() -> new StoreBucket(new Deleting(_ -> {}), closed).deleteAll(KEYS))
+        .isInstanceOf(TieringException.class)
+        .hasMessage("the node is stopping");
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.api.Caller;
+import io.floe.api.jobs.Jobs;
 import io.floe.cli.CommandRun;
 import io.floe.testsupport.Waits;
 import io.floe.testsupport.objects.FakeS3;
@@ -14,12 +15,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node and `floe config check` on an S3 server that answers, but does not do its job.
 final class ObjectStoreFaultsTest {
+  /// Segments have a sweep number and a nonce after their id, and the other objects do not.
+  private static final String SEGMENT_KEY = ".*/\\d+-\\d+-\\p{XDigit}{16}";
+
   @TempDir Path files;
 
   private String settings(FakeS3 s3) throws IOException {
@@ -65,14 +70,38 @@ final class ObjectStoreFaultsTest {
     }
   }
 
+  @Test
+  void aStopEndsAnUploadThatTheStoreDoesNotAnswer() throws Exception {
+    try (FakeS3 s3 = new FakeS3()) {
+      AtomicBoolean isStalled = new AtomicBoolean();
+      s3.stallPuts(
+          key -> {
+            isStalled.compareAndSet(false, key.matches(SEGMENT_KEY));
+            return key.matches(SEGMENT_KEY);
+          });
+      Config settings = ConfigFactory.parseString(settings(s3));
+      try (TieredNode node = new TieredNode(files, 1, (_, _) -> settings)) {
+        node.start(1);
+        node.create("orders");
+        node.write("orders", 0, 2);
+        Waits.await().untilTrue(isStalled);
+        Jobs jobs = node.node(1).jobs();
+
+        node.stop(1);
+
+        // Far less than the 30 s after which a request or a command is given up.
+        assertThat(jobs.close(Duration.ofSeconds(10))).isEmpty();
+      }
+    }
+  }
+
   /// It takes the minute after which a node reports the upload.
   @Test
   @Tag("full")
   void aStalledUploadIsAFindingUntilItSucceeds() throws Exception {
     try (FakeS3 s3 = new FakeS3()) {
       s3.quirks.addAll(List.of(Quirk.WHOLE_RANGE_AS_200, Quirk.HIDES_MISSING));
-      // Segments have a sweep number and a nonce after their id, and the other objects do not.
-      s3.stallPuts(key -> key.matches(".*/\\d+-\\d+-\\p{XDigit}{16}"));
+      s3.stallPuts(key -> key.matches(SEGMENT_KEY));
       Config settings =
           ConfigFactory.parseString(settings(s3) + "floe.tiering.sweep-interval = 1h");
       try (TieredNode node = new TieredNode(files, 1, (_, _) -> settings)) {

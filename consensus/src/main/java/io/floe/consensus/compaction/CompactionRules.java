@@ -31,4 +31,9 @@ public class CompactionRules {
   protected long tombstonesExpiredBelow(PassScope scope) {
     return scope.tombstonesExpiredBelow();
   }
+
+  /// A restore point of a tiered topic could otherwise lack both values of a key.
+  protected boolean staysWithinUploads() {
+    return true;
+  }
 }

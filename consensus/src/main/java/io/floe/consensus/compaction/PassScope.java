@@ -93,7 +93,16 @@ public record PassScope(
 
   public static PassScope of(
       TopicRecord topic, PartitionRecord partition, Facts facts, long nowMillis) {
-    return new Walk(topic, partition, facts, nowMillis).scope();
+    return of(topic, partition, facts, nowMillis, CompactionRules.SAFE);
+  }
+
+  public static PassScope of(
+      TopicRecord topic,
+      PartitionRecord partition,
+      Facts facts,
+      long nowMillis,
+      CompactionRules rules) {
+    return new Walk(topic, partition, facts, nowMillis, rules).scope();
   }
 
   public double dirtyRatio() {
@@ -106,6 +115,7 @@ public record PassScope(
     private final CompactionState state;
     private final CompactionPolicy policy;
     private final Facts facts;
+    private final CompactionRules rules;
     private final long nowMillis;
     private final long highWatermark;
     private final List<PassInput> inputs = new ArrayList<>();
@@ -117,12 +127,18 @@ public record PassScope(
     private @Nullable String damage;
     private @Nullable String unavailable;
 
-    Walk(TopicRecord topic, PartitionRecord partition, Facts facts, long nowMillis) {
+    Walk(
+        TopicRecord topic,
+        PartitionRecord partition,
+        Facts facts,
+        long nowMillis,
+        CompactionRules rules) {
       this.topic = topic;
       this.partition = partition;
       this.state = partition.compaction();
       this.policy = CompactionPolicy.of(topic);
       this.facts = facts;
+      this.rules = rules;
       this.nowMillis = nowMillis;
       this.highWatermark = facts.highWatermark();
     }
@@ -173,6 +189,7 @@ public record PassScope(
       }
       boolean isDirty = sealed.endOffset() > state.cleanOffset();
       if (topic.isTiered()
+          && rules.staysWithinUploads()
           && (sealed.remote() == null || (isDirty && sealed.endOffset() > uploadedStableOffset))) {
         return false;
       }

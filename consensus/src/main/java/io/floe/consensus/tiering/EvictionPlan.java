@@ -41,7 +41,11 @@ public final class EvictionPlan {
 
   /// For the partition's leader: what local retention does not keep.
   public static List<SegmentRecord> byRetention(
-      MetadataState state, TopicRecord topic, PartitionRecord partition, Facts facts) {
+      MetadataState state,
+      TopicRecord topic,
+      PartitionRecord partition,
+      Facts facts,
+      TieringRules rules) {
     RetentionPolicy total = RetentionPolicy.of(topic);
     RetentionPolicy local =
         new RetentionPolicy(
@@ -62,7 +66,7 @@ public final class EvictionPlan {
     boolean isCrowded = state.segmentCount() > CHAIN_ENTRIES_MAX;
     boolean isKeeping = false;
     List<SegmentRecord> evicted = new ArrayList<>();
-    for (SegmentRecord segment : candidates(state, partition)) {
+    for (SegmentRecord segment : candidates(state, partition, rules)) {
       RemoteSegment remote = Objects.requireNonNull(segment.remote());
       RecordAges ages = segment.rewritten();
       long newest =
@@ -84,8 +88,8 @@ public final class EvictionPlan {
 
   /// For a node whose disk is nearly full: all that it holds.
   public static List<SegmentRecord> byShortage(
-      MetadataState state, PartitionRecord partition, ReplicaId store) {
-    return candidates(state, partition).stream()
+      MetadataState state, PartitionRecord partition, ReplicaId store, TieringRules rules) {
+    return candidates(state, partition, rules).stream()
         .filter(segment -> segment.holders().contains(store) && !isNewestSealed(partition, segment))
         .toList();
   }
@@ -94,14 +98,15 @@ public final class EvictionPlan {
     return topic.number(local) == TopicConfigs.SAME_AS_RETENTION ? total : topic.number(local);
   }
 
-  private static List<SegmentRecord> candidates(MetadataState state, PartitionRecord partition) {
+  private static List<SegmentRecord> candidates(
+      MetadataState state, PartitionRecord partition, TieringRules rules) {
     return partition.chain().stream()
         .filter(
             segment ->
                 !segment.isEvicted()
                     && segment.remote() instanceof RemoteSegment.Uploaded object
                     && !object.isDamaged()
-                    && state.tiering().lists(object))
+                    && (state.tiering().lists(object) || !rules.evictsOnlyListed()))
         .toList();
   }
 

@@ -1,10 +1,12 @@
 package io.floe.consensus.tiering;
 
+import io.floe.consensus.metadata.core.TieringCommandRules;
+
 /// Rules of this package. Only the simulator overrides them, to show that its checks catch a broken
 /// rule.
 ///
 /// Thread-safety: immutable.
-public class TieringRules {
+public class TieringRules extends TieringCommandRules {
   /// The rules of the protocol.
   public static final TieringRules SAFE = new TieringRules();
 
@@ -32,6 +34,11 @@ public class TieringRules {
 
   /// A transaction that is open when a flush begins may already have been acknowledged.
   protected boolean awaitsOpenTransactions() {
+    return true;
+  }
+
+  /// An object may have been lost or damaged since its upload.
+  protected boolean evictsOnlyIntact() {
     return true;
   }
 }

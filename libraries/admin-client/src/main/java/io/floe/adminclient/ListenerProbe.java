@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
@@ -37,6 +38,10 @@ final class ListenerProbe {
 
   /// Returns if one of the addresses may work with the profile.
   static void require(BootstrapServers bootstrap, Profile profile) {
+    require(bootstrap, profile, _ -> {});
+  }
+
+  static void require(BootstrapServers bootstrap, Profile profile, Consumer<Socket> onSocket) {
     String unreachable = "";
     String mismatch = null;
     for (HostPort address : bootstrap.addresses()) {
@@ -46,6 +51,7 @@ final class ListenerProbe {
         continue;
       }
       try (Socket socket = new ProbeSocket()) {
+        onSocket.accept(socket);
         socket.connect(target, (int) CONNECT_TIMEOUT.toMillis());
         socket.setSoTimeout((int) ANSWER_TIMEOUT.toMillis());
         socket.setTcpNoDelay(true);

@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -30,10 +33,10 @@ final class WatchedHttpClient implements SdkHttpClient {
   /// A response that brings less than this within the limit would never end.
   private static final int RESPONSE_STEP_BYTES = 16 << 10;
 
-  private static final ScheduledThreadPoolExecutor TIMER = newTimer();
-
   private final SdkHttpClient client;
   private final Duration limit;
+  private final ScheduledThreadPoolExecutor timer = newTimer();
+  private final Set<Attempt> running = ConcurrentHashMap.newKeySet();
 
   WatchedHttpClient(SdkHttpClient client, Duration limit) {
     this.client = client;
@@ -55,8 +58,11 @@ final class WatchedHttpClient implements SdkHttpClient {
     return new Attempt(request);
   }
 
+  /// Ends the timer's thread, and the attempts that are running.
   @Override
   public void close() {
+    timer.shutdown();
+    running.forEach(Attempt::abortInBackground);
     client.close();
   }
 
@@ -88,9 +94,7 @@ final class WatchedHttpClient implements SdkHttpClient {
 
     @Override
     public HttpExecuteResponse call() throws IOException {
-      long periodNanos = limit.toNanos() / CHECKS;
-      Future<?> checks =
-          TIMER.scheduleWithFixedDelay(this::check, periodNanos, periodNanos, TimeUnit.NANOSECONDS);
+      Future<?> checks = watch();
       try {
         HttpExecuteResponse response = request.call();
         return HttpExecuteResponse.builder()
@@ -105,15 +109,32 @@ final class WatchedHttpClient implements SdkHttpClient {
         throw e;
       } finally {
         checks.cancel(false);
+        running.remove(this);
+      }
+    }
+
+    private Future<?> watch() throws IOException {
+      long periodNanos = limit.toNanos() / CHECKS;
+      running.add(this);
+      try {
+        return timer.scheduleWithFixedDelay(
+            this::check, periodNanos, periodNanos, TimeUnit.NANOSECONDS);
+      } catch (RejectedExecutionException e) {
+        running.remove(this);
+        throw new IOException("the client is closed", e);
       }
     }
 
     private void check() {
       if (idleChecks.incrementAndGet() == CHECKS + 1) {
         isStalled = true;
-        // Closing a TLS connection may block, and must not delay the checks of other attempts.
-        Thread.ofVirtual().name("floe-s3-abort").start(request::abort);
+        abortInBackground();
       }
+    }
+
+    /// Closing a TLS connection may block, and must not delay the other attempts.
+    private void abortInBackground() {
+      Thread.ofVirtual().name("floe-s3-abort").start(request::abort);
     }
 
     /// Each read has the socket's timeout, so the reader can check the rate itself.

@@ -7,6 +7,9 @@ import io.floe.storage.objects.ObjectStore;
 import io.floe.storage.objects.ObjectStoreException.Kind;
 import java.io.ByteArrayInputStream;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +33,26 @@ final class S3TimeoutsTest extends FakeS3Fixture {
     assertFails(Kind.UNAVAILABLE, "cannot write s3://floe/prod/a", () -> store.put("a", LARGE));
 
     assertThat(Thread.currentThread().isInterrupted()).isFalse();
+  }
+
+  @Test
+  void closingTheStoreEndsAStalledPut() throws Exception {
+    ObjectStore store = open();
+    CountDownLatch stalled = new CountDownLatch(1);
+    server.stallPuts(
+        _ -> {
+          stalled.countDown();
+          return true;
+        });
+    var put =
+        CompletableFuture.runAsync(
+            () -> assertFails(Kind.UNAVAILABLE, "cannot write", () -> store.put("a", LARGE)),
+            task -> new Thread(task).start());
+    assertThat(stalled.await(1, TimeUnit.MINUTES)).isTrue();
+
+    store.close();
+
+    put.get(LONG.toSeconds() / 2, TimeUnit.SECONDS);
   }
 
   @Test

@@ -9,6 +9,12 @@ import java.time.Duration;
 /// @param interval the pause after a step that succeeded
 /// @param retry the pauses after steps that failed
 public record Pace(Duration delay, Duration interval, Backoff retry) {
+  /// A pause that only [Job#wake] ends.
+  public static final Duration UNTIL_WOKEN = Duration.ofDays(36_500);
+
+  /// Runs a step only when the job is woken, even after a failure.
+  public static final Pace ON_DEMAND = every(UNTIL_WOKEN).delayed();
+
   /// Starts at once.
   public static Pace of(Duration interval, Backoff retry) {
     return new Pace(Duration.ZERO, interval, retry);

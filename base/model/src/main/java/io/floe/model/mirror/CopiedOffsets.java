@@ -7,16 +7,23 @@ public final class CopiedOffsets {
 
   private CopiedOffsets() {}
 
+  /// The rules that the simulator replaces to plant a bug.
+  public interface Rules {
+    Rules SAFE = new Rules() {};
+
+    default boolean isCopied(int storedEpoch) {
+      return storedEpoch == MARK;
+    }
+  }
+
   /// Whether a copy may replace what is stored.
   ///
   /// @param storedOffset negative if there is none
   public static boolean mayReplace(long storedOffset, int storedEpoch) {
-    return storedOffset < 0 || storedEpoch == MARK;
+    return mayReplace(storedOffset, storedEpoch, Rules.SAFE);
   }
 
-  /// The offset to commit for a group that is at `sourceOffset` (M4). Beyond the local end, a
-  /// consumer would skip what clients write there after a failover.
-  public static long clamp(long sourceOffset, long localEnd) {
-    return Math.min(sourceOffset, localEnd);
+  public static boolean mayReplace(long storedOffset, int storedEpoch, Rules rules) {
+    return storedOffset < 0 || rules.isCopied(storedEpoch);
   }
 }

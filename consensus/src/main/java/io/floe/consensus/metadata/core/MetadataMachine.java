@@ -72,6 +72,11 @@ public final class MetadataMachine {
   private MetadataMachine() {}
 
   public static Decision decide(MetadataState state, MetadataCommand command) {
+    return decide(state, command, TieringCommandRules.SAFE);
+  }
+
+  public static Decision decide(
+      MetadataState state, MetadataCommand command, TieringCommandRules rules) {
     if (command instanceof FoundCluster found) {
       return found(state, found);
     }
@@ -82,10 +87,15 @@ public final class MetadataMachine {
     if (tooEarly != null) {
       return new Decision.Refused(tooEarly);
     }
-    return RewriteCancellations.addedTo(state, decideAtLevel(state, command));
+    return RewriteCancellations.addedTo(state, decideAtLevel(state, command, rules));
   }
 
   static Decision decideAtLevel(MetadataState state, MetadataCommand command) {
+    return decideAtLevel(state, command, TieringCommandRules.SAFE);
+  }
+
+  private static Decision decideAtLevel(
+      MetadataState state, MetadataCommand command, TieringCommandRules rules) {
     return switch (command) {
       case FoundCluster found -> found(state, found);
       case RaiseFeatureLevel raise -> FeatureLevelDecision.decide(state, raise);
@@ -113,7 +123,7 @@ public final class MetadataMachine {
       case SecurityCommand security -> SecurityDecision.decide(state, security);
       case SchemaCommand schemas -> schemas.decide(state);
       case MirrorCommand mirrors -> MirrorDecision.decide(state, mirrors);
-      case TieringCommand tiering -> TieringDecision.decide(state, tiering);
+      case TieringCommand tiering -> TieringDecision.decide(state, tiering, rules);
       case CompactionCommand compaction -> CompactionDecision.decide(state, compaction);
     };
   }

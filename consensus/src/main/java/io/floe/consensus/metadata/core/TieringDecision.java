@@ -19,18 +19,20 @@ import org.jspecify.annotations.Nullable;
 /// Judges a [TieringCommand], and the end of a topic's tiering.
 final class TieringDecision {
   private final MetadataState before;
+  private final TieringCommandRules rules;
   private final List<MetadataEvent> events = new ArrayList<>();
 
   /// With the events so far, because an item may build on an earlier one.
   private MetadataState state;
 
-  private TieringDecision(MetadataState state) {
+  private TieringDecision(MetadataState state, TieringCommandRules rules) {
+    this.rules = rules;
     this.before = state;
     this.state = state;
   }
 
-  static Decision decide(MetadataState state, TieringCommand command) {
-    TieringDecision decision = new TieringDecision(state);
+  static Decision decide(MetadataState state, TieringCommand command, TieringCommandRules rules) {
+    TieringDecision decision = new TieringDecision(state, rules);
     String problem =
         switch (command) {
           case TieringCommand.CommitUploads commit ->
@@ -96,7 +98,7 @@ final class TieringDecision {
     if (object.digest() != segment.sealed().digest() && !segment.sealed().damaged()) {
       return "object " + key + " differs from its segment";
     }
-    String problem = keyProblem(state, key);
+    String problem = rules.refusesSweptUploads() ? keyProblem(state, key) : null;
     return problem != null
         ? problem
         : accept(new TieringEvent.RemoteSet(object.committedAt(before.version() + 1)));
@@ -115,7 +117,7 @@ final class TieringDecision {
     if (!(listed(key) instanceof RemoteSegment.Uploaded object) || object.isDamaged()) {
       return "object " + key + " is damaged, or belongs to no segment";
     }
-    if (!state.tiering().lists(object)) {
+    if (rules.evictsOnlyListed() && !state.tiering().lists(object)) {
       return "no restore point lists object " + key + " yet";
     }
     PartitionRecord partition = Objects.requireNonNull(state.partition(key.partition()));
@@ -139,7 +141,7 @@ final class TieringDecision {
     if (topic == null
         || partition == null
         || first == null
-        || !first.key().equals(command.first())) {
+        || (rules.refusesStaleArchives() && !first.key().equals(command.first()))) {
       return "partition " + id + " does not begin with " + command.first();
     }
     List<SegmentRecord> chain = partition.chain();
@@ -149,25 +151,30 @@ final class TieringDecision {
     if (topic.isCompacted()
         || entries < 1
         || entries >= chain.size()
-        || !chain.subList(0, evicted).stream().allMatch(SegmentRecord::isEvicted)) {
+        || (rules.refusesStaleArchives()
+            && !chain.subList(0, evicted).stream().allMatch(SegmentRecord::isEvicted))) {
       return "the first " + entries + " entries of partition " + id + " cannot be archived";
     }
     SegmentRecord archive = command.archive();
-    SegmentRecord last = chain.get(entries - 1);
     if (!(archive.remote() instanceof RemoteSegment.Archived root)
         || !archive.isEvicted()
-        || !archive.id().equals(last.id())
         || !root.key().partition().equals(id)
-        || !root.key().segment().equals(last.id())
-        || archive.sealed().endOffset() != last.sealed().endOffset()
-        || archive.baseOffset() < chain.getFirst().baseOffset()
-        || archive.baseOffset() > partition.afterGaps(partition.logStartOffset())) {
+        || !root.key().segment().equals(archive.id())
+        || (rules.refusesStaleArchives() && !covers(archive, partition, entries))) {
       return "the archive does not cover the entries that it replaces";
     }
     String problem = keyProblem(state, root.key());
     return problem != null
         ? problem
         : accept(new TieringEvent.PrefixArchived(id, entries, archive));
+  }
+
+  private static boolean covers(SegmentRecord archive, PartitionRecord partition, int entries) {
+    SegmentRecord last = partition.chain().get(entries - 1);
+    return archive.id().equals(last.id())
+        && archive.sealed().endOffset() == last.sealed().endOffset()
+        && archive.baseOffset() >= partition.chain().getFirst().baseOffset()
+        && archive.baseOffset() <= partition.afterGaps(partition.logStartOffset());
   }
 
   private @Nullable String beginPoint(TieringCommand.BeginPoint command) {

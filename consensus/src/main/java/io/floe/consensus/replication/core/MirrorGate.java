@@ -22,12 +22,33 @@ public final class MirrorGate {
     SKIP_MARKER
   }
 
+  /// The rules that the simulator replaces to plant a bug. No ordinary append consults them.
+  public interface Rules {
+    Rules SAFE = new Rules() {};
+
+    /// A copy that follows a lost one would get other offsets than at its source.
+    default boolean continuesLog(long endOffset, long expectedOffset) {
+      return expectedOffset == endOffset;
+    }
+
+    default boolean refusesClients() {
+      return true;
+    }
+  }
+
   public static Verdict judge(
       boolean isMirrored, long endOffset, long expectedOffset, BatchKind kind) {
+    return judge(isMirrored, endOffset, expectedOffset, kind, Rules.SAFE);
+  }
+
+  public static Verdict judge(
+      boolean isMirrored, long endOffset, long expectedOffset, BatchKind kind, Rules rules) {
     if (expectedOffset != FROM_CLIENT) {
-      return isMirrored && expectedOffset == endOffset ? Verdict.ADMIT : Verdict.REFUSE_COPY;
+      return isMirrored && rules.continuesLog(endOffset, expectedOffset)
+          ? Verdict.ADMIT
+          : Verdict.REFUSE_COPY;
     }
-    if (!isMirrored) {
+    if (!isMirrored || !rules.refusesClients()) {
       return Verdict.ADMIT;
     }
     return kind.isMarker() ? Verdict.SKIP_MARKER : Verdict.REFUSE_CLIENT;

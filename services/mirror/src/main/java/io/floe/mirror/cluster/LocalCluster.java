@@ -4,6 +4,7 @@ import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.group.GroupAdmin;
+import io.floe.api.jobs.StopSignal;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.mirror.MirrorException;
@@ -34,7 +35,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +48,7 @@ public final class LocalCluster {
   private final LogService node;
   private final MirrorMetadata changes;
   private final Peers peers;
+  private final StopSignal stopSignal = new StopSignal();
 
   /// Held from the check of a mirror's version to the end of the write, so that a copy from before
   /// a promotion's fence cannot follow the promotion's own.
@@ -99,24 +100,29 @@ public final class LocalCluster {
   }
 
   /// Errors: `CompletionException` if the outcome is unknown.
-  public static <T> T await(CompletionStage<T> stage) {
+  public <T> T await(CompletionStage<T> stage) {
+    return stopSignal.await(stage);
+  }
+
+  public void sleep(Duration duration) {
     try {
-      return stage.toCompletableFuture().get();
-    } catch (ExecutionException e) {
-      throw new CompletionException(e.getCause());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CompletionException(e);
+      stopSignal.sleep(duration);
+    } catch (CompletionException _) {
+      throw stopping();
     }
   }
 
-  public static void sleep(Duration duration) {
-    try {
-      Thread.sleep(duration);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new MirrorException(MirrorException.Reason.UNAVAILABLE, "the node is stopping");
-    }
+  /// Ends all present and future waits.
+  public void stop() {
+    stopSignal.stop(stopping());
+  }
+
+  public boolean isStopped() {
+    return stopSignal.isStopped();
+  }
+
+  public static MirrorException stopping() {
+    return new MirrorException(MirrorException.Reason.UNAVAILABLE, "the node is stopping");
   }
 
   /// A deposed leader's end may be too low, so only the leader that the metadata names counts.
@@ -155,7 +161,7 @@ public final class LocalCluster {
     return new MirrorProgress(partitions, texts, sync == null ? SyncReport.UNKNOWN : sync);
   }
 
-  private static NodeReport report(CompletionStage<NodeReport> call) {
+  private NodeReport report(CompletionStage<NodeReport> call) {
     try {
       return await(call);
     } catch (CompletionException _) {
@@ -201,7 +207,7 @@ public final class LocalCluster {
 
   private ShareStarts.Response applyHere(ShareStarts request) {
     synchronized (shareStartsLock) {
-      return request.apply(metadata(), Objects.requireNonNull(node.groups().admin()));
+      return request.apply(this, Objects.requireNonNull(node.groups().admin()));
     }
   }
 

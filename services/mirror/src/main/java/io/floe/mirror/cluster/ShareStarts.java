@@ -68,7 +68,8 @@ public record ShareStarts(
   }
 
   /// Runs on the coordinator, and blocks. A request from before a promotion's fence is refused.
-  Response apply(MetadataState state, GroupAdmin groups) {
+  Response apply(LocalCluster cluster, GroupAdmin groups) {
+    MetadataState state = cluster.metadata();
     Mirror current = state.mirrors().mirrors().get(mirror);
     if (!dryRun
         && (current == null
@@ -86,7 +87,7 @@ public record ShareStarts(
     try {
       List<Start> before = new ArrayList<>();
       for (OffsetChange change :
-          LocalCluster.await(groups.resetShareOffsets(Caller.NODE, group, resets, dryRun))) {
+          cluster.await(groups.resetShareOffsets(Caller.NODE, group, resets, dryRun))) {
         Long offset = change.before();
         if (offset != null) {
           before.add(new Start(change.partition().topic(), change.partition().index(), offset));

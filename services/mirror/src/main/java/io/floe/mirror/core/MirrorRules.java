@@ -1,10 +1,17 @@
 package io.floe.mirror.core;
 
 import io.floe.model.mirror.MirrorPartition;
+import io.floe.model.mirror.MirrorTopic;
+import java.util.UUID;
 
 /// The rules that the simulator replaces to plant a bug. Nodes use [#SAFE].
 public interface MirrorRules {
   MirrorRules SAFE = new MirrorRules() {};
+
+  /// Whether the source's topic of the same name is the one that is being copied.
+  default boolean isSameTopic(MirrorTopic topic, UUID idAtSource) {
+    return topic.isCopyOf(idAtSource);
+  }
 
   default boolean dropsAborted() {
     return true;
@@ -35,6 +42,17 @@ public interface MirrorRules {
   }
 
   default boolean copiesBrokerDefaults() {
+    return true;
+  }
+
+  /// The offset to commit for a group that is at `sourceOffset` (M4). Beyond the local end, a
+  /// consumer would skip what clients write there after a failover.
+  default long groupOffset(long sourceOffset, long localEnd) {
+    return Math.min(sourceOffset, localEnd);
+  }
+
+  /// A periodic copy that is still in flight would replace the promotion's group offsets.
+  default boolean fencesBeforePromotion() {
     return true;
   }
 

@@ -42,8 +42,10 @@ public final class Promotion {
     /// Waits long enough for a running producer to show.
     void awaitQuiet();
 
-    /// Ends the periodic copies in flight, and returns the mirror's new version.
-    long fence();
+    /// Ends the periodic copies in flight, by giving the mirror a new version.
+    void fence();
+
+    long mirrorVersion();
 
     /// Copies settings, ACLs and the observed offsets, and returns what it could not do.
     List<String> copy(long version, Observation seen);
@@ -65,7 +67,10 @@ public final class Promotion {
     if (!obstacles.isEmpty()) {
       return obstacles;
     }
-    long version = host.fence();
+    if (rules.fencesBeforePromotion()) {
+      host.fence();
+    }
+    long version = host.mirrorVersion();
     obstacles = host.copy(version, quiet);
     if (obstacles.isEmpty() && rules.rechecksBeforePromotion()) {
       obstacles = since(quiet, host.observe());

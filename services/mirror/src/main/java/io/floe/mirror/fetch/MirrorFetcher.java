@@ -2,12 +2,16 @@ package io.floe.mirror.fetch;
 
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
+import io.floe.api.jobs.Job;
+import io.floe.api.jobs.Jobs;
+import io.floe.api.jobs.Pace;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.mirror.MirrorException;
 import io.floe.mirror.cluster.LocalCluster;
 import io.floe.mirror.cluster.PartitionProgress;
 import io.floe.mirror.source.Source;
-import io.floe.mirror.source.SourceProfiles;
+import io.floe.mirror.source.SourceConnections;
+import io.floe.model.Backoff;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicRecord;
@@ -15,6 +19,7 @@ import io.floe.model.mirror.Mirror;
 import io.floe.model.mirror.MirrorChange;
 import io.floe.model.mirror.MirrorLimits;
 import io.floe.model.mirror.MirrorTopic;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -28,38 +33,40 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Gatherers;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The thread that copies the records of one mirror, for the partitions that this node leads. It
+/// The job that copies the records of one mirror, for the partitions that this node leads. It
 /// follows the metadata, keeps a connection to the source, and batches the cores' proposals.
+///
+/// A step lasts as long as its connection, so that a fetch costs no change of threads.
 ///
 /// Thread-safety: the public methods may be called from any thread, and do not block.
 public final class MirrorFetcher {
   private static final Logger LOG = LoggerFactory.getLogger(MirrorFetcher.class);
-  private static final long RECONNECT_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final Pace PACE =
+      new Pace(Pace.UNTIL_WOKEN, Duration.ofMillis(250), Backoff.constant(Duration.ofSeconds(1)));
 
   private final String name;
   private final LocalCluster cluster;
-  private final SourceProfiles profiles;
+  private final SourceConnections sources;
   private final FetchMemory memory;
   private final SourceFacts facts;
   private final long trimNanos;
-  private final Thread thread;
+  private final Jobs jobs;
+  private final Job job;
   private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isWoken = new AtomicBoolean();
   private final Map<PartitionId, PartitionCopy> copies = new ConcurrentHashMap<>();
   private final LongAdder copiedRecords = new LongAdder();
   private final LongAdder fetchedBytes = new LongAdder();
   private volatile @Nullable SourceLeaders source;
-  private volatile @Nullable String problem;
   private volatile boolean isClosed;
 
-  // The following belong to the thread.
+  // The following belong to the job.
   private final Host host = new Host();
   private final RateLimit rate = new RateLimit(System.nanoTime());
   private final Map<PartitionCopy, MirrorChange.EpochStart> epochStarts = new LinkedHashMap<>();
@@ -67,42 +74,46 @@ public final class MirrorFetcher {
   private @Nullable Mirror mirror;
   private long followedVersion = -1;
   private int appendsInFlight;
-  private long connectNanos = System.nanoTime();
   private long trimmedNanos = System.nanoTime();
 
+  /// The first step waits for [#wake].
+  ///
+  /// @param sources closed by the caller, after [#close]
   /// @param trimInterval between two moves of the log starts
   public MirrorFetcher(
       String name,
       LocalCluster cluster,
-      SourceProfiles profiles,
+      SourceConnections sources,
       FetchMemory memory,
       Duration trimInterval) {
     this.name = name;
     this.cluster = cluster;
-    this.profiles = profiles;
+    this.sources = sources;
     this.memory = memory;
-    facts = new SourceFacts(() -> Source.open(profiles, cluster.mirror(name).spec()));
+    jobs = cluster.node().jobs();
+    facts = new SourceFacts(jobs, () -> sources.open(cluster.mirror(name).spec()));
     trimNanos = trimInterval.toNanos();
-    thread = Thread.ofPlatform().daemon().name("floe-mirror-" + name).unstarted(this::run);
+    job = jobs.repeat("mirror-" + name, PACE, this::step);
   }
 
-  public void start() {
-    thread.start();
-  }
-
+  /// After a failure it leaves the pause alone, so that a busy cluster does not flood the source.
   public void wake() {
     if (!isWoken.getAndSet(true)) {
       SourceLeaders connected = source;
       if (connected != null) {
         connected.wakeup();
+      } else if (job.problem() == null) {
+        job.wake();
       }
-      LockSupport.unpark(thread);
     }
   }
 
+  /// The job disconnects, and then closes itself.
   public void close() {
     isClosed = true;
+    facts.close();
     wake();
+    job.wake();
   }
 
   public List<PartitionProgress> progress() {
@@ -112,7 +123,7 @@ public final class MirrorFetcher {
 
   /// Why it has no connection, or null.
   public @Nullable String problem() {
-    return problem;
+    return job.problem();
   }
 
   public long copiedRecords() {
@@ -123,54 +134,58 @@ public final class MirrorFetcher {
     return fetchedBytes.sum();
   }
 
-  private void run() {
-    while (!isClosed) {
-      try {
-        step();
-      } catch (MirrorException e) {
-        failed(e.getMessage(), null);
-      } catch (KafkaException e) {
-        failed(
-            Source.unusable("fetch from the source", "Read on the topics", e).getMessage(), null);
-      } catch (RuntimeException e) {
-        failed("the fetcher failed: " + e, e);
+  private void step() throws IOException {
+    try {
+      if (isClosed) {
+        finish();
+      } else {
+        fetch();
+      }
+    } catch (RuntimeException e) {
+      disconnect();
+      if (isClosed) {
+        return;
+      }
+      switch (e) {
+        case MirrorException _ -> throw new IOException(e.getMessage(), e);
+        case KafkaException failure ->
+            throw new IOException(
+                Source.unusable("fetch from the source", "Read on the topics", failure)
+                    .getMessage(),
+                e);
+        default -> throw e;
+      }
+    }
+  }
+
+  private void fetch() {
+    while (!isClosed && !jobs.isClosed()) {
+      isWoken.set(false);
+      follow(cluster.metadata());
+      drainInbox();
+      proposeEpochs();
+      trim();
+      Mirror current = mirror;
+      if (current == null || active.isEmpty()) {
+        break;
+      }
+      SourceLeaders connected = connect(current);
+      connected.poll();
+      if (connected.hasAnswered() && job.problem() != null) {
+        // Only the end of a step ends the problem. The next one keeps the connection.
+        job.wake();
+        return;
       }
     }
     disconnect();
-    // The answers to the last appends free their memory.
-    while (appendsInFlight > 0) {
-      LockSupport.parkNanos(RECONNECT_NANOS / 100);
-      drainInbox();
-    }
   }
 
-  private void failed(String message, @Nullable RuntimeException cause) {
-    if (!message.equals(problem)) {
-      LOG.atWarn()
-          .addKeyValue("mirror", name)
-          .addKeyValue("cause", message)
-          .setCause(cause)
-          .log("the mirror cannot fetch; retrying");
-    }
-    problem = message;
-    disconnect();
-    connectNanos = System.nanoTime() + RECONNECT_NANOS;
-  }
-
-  private void step() {
-    isWoken.set(false);
-    follow(cluster.metadata());
-    drainInbox();
-    proposeEpochs();
-    trim();
-    Mirror current = mirror;
-    if (current == null || active.isEmpty()) {
-      problem = null;
-      disconnect();
-    } else if (source == null && System.nanoTime() - connectNanos >= 0) {
-      SourceLeaders connected =
+  private SourceLeaders connect(Mirror current) {
+    SourceLeaders connected = source;
+    if (connected == null) {
+      connected =
           new SourceLeaders(
-              profiles.connect(current.spec()),
+              sources.settings(current.spec()),
               current.sourceClusterId(),
               memory,
               rate,
@@ -178,12 +193,16 @@ public final class MirrorFetcher {
       connected.copy(active);
       source = connected;
     }
-    SourceLeaders connected = source;
-    if (connected == null) {
-      LockSupport.parkNanos(RECONNECT_NANOS / 4);
-    } else {
-      connected.poll();
-      problem = connected.hasAnswered() ? null : problem;
+    return connected;
+  }
+
+  /// The answers to the last appends free their memory, which other mirrors share.
+  private void finish() {
+    disconnect();
+    isWoken.set(false);
+    drainInbox();
+    if (appendsInFlight == 0) {
+      job.close();
     }
   }
 
@@ -314,6 +333,11 @@ public final class MirrorFetcher {
     public void execute(Runnable task) {
       inbox.add(task);
       wake();
+    }
+
+    @Override
+    public void executeAfter(Duration pause, Runnable task) {
+      var _ = jobs.after("mirror-" + name, pause, () -> execute(task));
     }
 
     @Override

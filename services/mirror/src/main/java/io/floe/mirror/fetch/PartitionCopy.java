@@ -21,18 +21,18 @@ import io.floe.model.mirror.MirrorPartition.Epoch;
 import io.floe.model.mirror.MirrorTopic;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the [MirrorCore] of a partition that this node leads, against its log and the metadata.
 ///
-/// Thread-safety: belongs to the fetcher's thread, except [#progress].
+/// Thread-safety: belongs to the fetcher's job, except [#progress].
 final class PartitionCopy implements MirrorCore.Host {
   private static final long OPEN_TRANSACTION_NANOS = Duration.ofSeconds(30).toNanos();
+
+  private static final Duration CONFIRM_PAUSE = Duration.ofMillis(50);
 
   /// Of other partitions' responses, after which a partition is fetched alone.
   private static final int MISSES_MAX = 3;
@@ -64,6 +64,8 @@ final class PartitionCopy implements MirrorCore.Host {
 
   /// What a copy needs from its fetcher.
   interface Fetcher extends Executor {
+    void executeAfter(Duration pause, Runnable task);
+
     MetadataState metadata();
 
     SourceFacts facts();
@@ -210,7 +212,7 @@ final class PartitionCopy implements MirrorCore.Host {
                     isSettled = Boolean.TRUE.equals(isLeader);
                     isConfirming = false;
                   },
-                  CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, fetcher));
+                  task -> fetcher.executeAfter(CONFIRM_PAUSE, task));
     }
     return isSettled ? log.highWatermark() : -1;
   }

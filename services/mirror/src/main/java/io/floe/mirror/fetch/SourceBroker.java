@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /// Sends the requests of the partitions that one source broker leads, one request at a time, and
 /// hands each core its part of the response.
 ///
-/// Thread-safety: belongs to the fetcher's thread.
+/// Thread-safety: belongs to the fetcher's job.
 final class SourceBroker {
   /// While a partition is left out, a long wait would delay its next fetch.
   private static final int BUSY_WAIT_MILLIS = 5;

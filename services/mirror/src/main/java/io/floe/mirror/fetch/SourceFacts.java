@@ -1,5 +1,8 @@
 package io.floe.mirror.fetch;
 
+import io.floe.api.jobs.Job;
+import io.floe.api.jobs.Jobs;
+import io.floe.api.jobs.Pace;
 import io.floe.api.mirror.MirrorException;
 import io.floe.mirror.core.SettingsPlan;
 import io.floe.mirror.source.Source;
@@ -10,12 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What only the source's admin API says about a topic. Few partitions ever need it, so it is read
-/// on demand, by a thread of its own.
+/// on demand, by a job of its own.
 ///
 /// Thread-safety: any thread; nothing blocks.
 final class SourceFacts {
@@ -24,7 +26,7 @@ final class SourceFacts {
   private final Supplier<Source> connect;
   private final Map<String, Topic> known = new ConcurrentHashMap<>();
   private final Set<String> wanted = ConcurrentHashMap.newKeySet();
-  private final AtomicBoolean isReading = new AtomicBoolean();
+  private final Job job;
 
   /// The facts of one topic. If the source does not tell, they promise nothing.
   ///
@@ -32,8 +34,13 @@ final class SourceFacts {
   /// @param gaps by partition
   record Topic(boolean mayLackBatches, Map<Integer, OffsetGaps> gaps, long nanos) {}
 
-  SourceFacts(Supplier<Source> connect) {
+  SourceFacts(Jobs jobs, Supplier<Source> connect) {
     this.connect = connect;
+    job = jobs.repeat("mirror-facts", Pace.ON_DEMAND, this::read);
+  }
+
+  void close() {
+    job.close();
   }
 
   /// Null until a [#refresh] has ended.
@@ -45,18 +52,15 @@ final class SourceFacts {
   void refresh(String topic) {
     Topic facts = known.get(topic);
     if ((facts == null || System.nanoTime() - facts.nanos() > FRESH_NANOS) && wanted.add(topic)) {
-      readIfWanted();
-    }
-  }
-
-  private void readIfWanted() {
-    if (!wanted.isEmpty() && !isReading.getAndSet(true)) {
-      Thread.ofVirtual().name("floe-mirror-facts").start(this::read);
+      job.wake();
     }
   }
 
   private void read() {
     List<String> topics = List.copyOf(wanted);
+    if (topics.isEmpty()) {
+      return;
+    }
     Map<String, Topic> found = new HashMap<>();
     try (Source source = connect.get()) {
       source
@@ -69,8 +73,6 @@ final class SourceFacts {
       Topic unknown = new Topic(false, Map.of(), System.nanoTime());
       topics.forEach(topic -> known.put(topic, found.getOrDefault(topic, unknown)));
       topics.forEach(wanted::remove);
-      isReading.set(false);
-      readIfWanted();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.floe.mirror.fetch;
 
+import io.floe.mirror.core.MirrorRules;
 import io.floe.model.mirror.MirrorTopic;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,7 +23,7 @@ import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 /// [SourceBroker] that leads it there. A partition of another cluster, or of another topic with the
 /// same name, gets no leader.
 ///
-/// Thread-safety: belongs to the fetcher's thread, except [#wakeup].
+/// Thread-safety: belongs to the fetcher's job, except [#wakeup].
 final class SourceLeaders implements AutoCloseable {
   private static final long REFRESH_NANOS = Duration.ofSeconds(30).toNanos();
   private static final long RETRY_NANOS = Duration.ofMillis(250).toNanos();
@@ -127,7 +128,8 @@ final class SourceLeaders implements AutoCloseable {
       Node leader =
           found == null ? null : found.leaderId.map(metadata.brokersById()::get).orElse(null);
       if (found == null
-          || !copy.topic.isCopyOf(ids.getOrDefault(copy.name.topic(), MirrorTopic.NO_ID))) {
+          || !MirrorRules.SAFE.isSameTopic(
+              copy.topic, ids.getOrDefault(copy.name.topic(), MirrorTopic.NO_ID))) {
         isStale = true;
         copy.lostLeader("the source does not show this topic to its user");
       } else if (leader == null) {

@@ -8,6 +8,7 @@ import io.floe.mirror.cluster.LocalCluster;
 import io.floe.mirror.cluster.NodeReport;
 import io.floe.mirror.fetch.FetchMemory;
 import io.floe.mirror.fetch.MirrorFetcher;
+import io.floe.mirror.source.SourceConnections;
 import io.floe.mirror.sync.MirrorSync;
 import io.floe.model.InvalidSettingsException;
 import io.floe.model.mirror.Mirror;
@@ -16,7 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Runs a fetcher and a sync for each mirror in the metadata. Without mirrors it starts no thread.
+/// Runs a fetcher and a sync for each mirror in the metadata. Without mirrors it starts no job.
 ///
 /// Thread-safety: any thread; nothing blocks.
 public final class MirrorService implements MirrorProvider.Running {
@@ -28,10 +29,11 @@ public final class MirrorService implements MirrorProvider.Running {
   private Map<String, Mirror> followed = Map.of();
   private boolean isClosed;
 
-  record Workers(MirrorFetcher fetcher, MirrorSync sync) {
+  record Workers(MirrorFetcher fetcher, MirrorSync sync, SourceConnections sources) {
     void close() {
       fetcher.close();
       sync.close();
+      sources.close();
     }
   }
 
@@ -80,7 +82,7 @@ public final class MirrorService implements MirrorProvider.Running {
       Workers running = workers.computeIfAbsent(mirror.name(), this::start);
       running.fetcher().wake();
       Mirror before = followed.get(mirror.name());
-      if (before != null && before.version() != mirror.version()) {
+      if (before == null || before.version() != mirror.version()) {
         running.sync().wake();
       }
     }
@@ -88,18 +90,11 @@ public final class MirrorService implements MirrorProvider.Running {
   }
 
   private Workers start(String name) {
-    Workers started =
-        new Workers(
-            new MirrorFetcher(name, cluster, config.profiles(), memory, config.syncInterval()),
-            new MirrorSync(
-                name,
-                cluster,
-                config.profiles(),
-                config.syncInterval(),
-                config.replicationFactor()));
-    started.fetcher().start();
-    started.sync().start();
-    return started;
+    SourceConnections sources = new SourceConnections(config.profiles(), cluster.node().jobs());
+    return new Workers(
+        new MirrorFetcher(name, cluster, sources, memory, config.syncInterval()),
+        new MirrorSync(name, cluster, sources, config.syncInterval(), config.replicationFactor()),
+        sources);
   }
 
   private NodeReport report(String mirror) {
@@ -113,7 +108,8 @@ public final class MirrorService implements MirrorProvider.Running {
   @Override
   public synchronized void close() {
     isClosed = true;
-    follow();
+    follow(); // First, so that the jobs do not report the stop as a failure.
+    cluster.stop();
     mirrors.close();
   }
 }

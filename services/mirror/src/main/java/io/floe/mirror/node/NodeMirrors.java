@@ -14,6 +14,7 @@ import io.floe.mirror.cluster.SyncReport;
 import io.floe.mirror.core.MirrorRules;
 import io.floe.mirror.core.Promotion;
 import io.floe.mirror.source.Source;
+import io.floe.mirror.source.SourceConnections;
 import io.floe.mirror.sync.TopicCopier;
 import io.floe.mirror.verify.Verification;
 import io.floe.model.TopicId;
@@ -32,8 +33,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +47,8 @@ final class NodeMirrors implements Mirrors {
 
   private final LocalCluster cluster;
   private final MirrorConfig config;
-  private final ExecutorService threads =
-      Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("floe-mirror-admin").factory());
+  private final SourceConnections sources;
+  private final Executor threads;
   private final SequencedMap<Long, Verification> runs = new LinkedHashMap<>();
 
   /// Begins with the time, so that a restart gives no run an earlier one's number.
@@ -57,18 +57,30 @@ final class NodeMirrors implements Mirrors {
   NodeMirrors(LocalCluster cluster, MirrorConfig config) {
     this.cluster = cluster;
     this.config = config;
+    sources = new SourceConnections(config.profiles(), cluster.node().jobs());
+    threads = cluster.node().jobs().run("mirror-admin");
   }
 
   void close() {
-    threads.shutdownNow();
+    sources.close();
   }
 
   private <T> CompletionStage<T> async(Supplier<T> operation) {
     try {
-      return CompletableFuture.supplyAsync(operation, threads);
+      return CompletableFuture.supplyAsync(operation, this::execute);
+    } catch (MirrorException e) {
+      return CompletableFuture.failedStage(e);
+    }
+  }
+
+  private void execute(Runnable task) {
+    if (cluster.isStopped()) {
+      throw LocalCluster.stopping();
+    }
+    try {
+      threads.execute(task);
     } catch (RejectedExecutionException _) {
-      return CompletableFuture.failedStage(
-          new MirrorException(Reason.UNAVAILABLE, "the node is stopping"));
+      throw LocalCluster.stopping();
     }
   }
 
@@ -113,7 +125,7 @@ final class NodeMirrors implements Mirrors {
   }
 
   private MirrorPlan plan(String name, MirrorSpec spec, boolean isDryRun) {
-    try (Source source = Source.open(config.profiles(), spec)) {
+    try (Source source = sources.open(spec)) {
       return Planner.plan(cluster, name, spec, config.replicationFactor(), source, isDryRun);
     }
   }
@@ -127,7 +139,7 @@ final class NodeMirrors implements Mirrors {
               topics.isEmpty()
                   ? List.of()
                   : select(name, topics).stream().map(MirrorTopic::id).toList();
-          return LocalCluster.await(
+          return cluster.await(
               cluster.propose(
                   new MirrorChange.SetPaused(cluster.mirror(name).name(), ids, isPaused),
                   validateOnly));
@@ -138,7 +150,7 @@ final class NodeMirrors implements Mirrors {
   public CompletionStage<AdminResult> delete(Caller caller, String name, boolean validateOnly) {
     return async(
         () ->
-            LocalCluster.await(
+            cluster.await(
                 cluster.propose(
                     new MirrorChange.Delete(cluster.mirror(name).name()), validateOnly)));
   }
@@ -151,7 +163,7 @@ final class NodeMirrors implements Mirrors {
               cluster.metadata().mirrors().mirrors().values().stream()
                   .map(mirror -> async(() -> view(mirror.name()).status(mirror)))
                   .toList();
-          return all.stream().map(LocalCluster::await).toList();
+          return all.stream().map(cluster::await).toList();
         });
   }
 
@@ -184,7 +196,7 @@ final class NodeMirrors implements Mirrors {
             return new Cutover(
                 false, List.of(), StatusView.bounded(obstacles), false, List.of(), List.of());
           }
-          try (Source source = Source.open(config.profiles(), mirror.spec())) {
+          try (Source source = sources.open(mirror.spec())) {
             return attempt(mirror, topics, source, validateOnly);
           } catch (MirrorException e) {
             if (e.reason() != Reason.SOURCE_UNUSABLE) {
@@ -269,14 +281,14 @@ final class NodeMirrors implements Mirrors {
                 new Verification(
                     nextRun,
                     cluster,
-                    config.profiles(),
+                    sources,
                     config.syncInterval(),
                     cluster.mirror(name),
                     selected,
                     topics.isEmpty());
             if (!validateOnly) {
+              execute(run);
               runs.put(nextRun++, run);
-              threads.execute(run);
             }
             return run.report();
           }
@@ -325,7 +337,7 @@ final class NodeMirrors implements Mirrors {
   }
 
   private void require(MirrorChange change, boolean validateOnly) {
-    if (LocalCluster.await(cluster.propose(change, validateOnly))
+    if (cluster.await(cluster.propose(change, validateOnly))
         instanceof AdminResult.Refused refused) {
       throw new MirrorException(Reason.CONFLICT, refused.message());
     }

@@ -152,15 +152,19 @@ final class Promoter implements Promotion.Host {
 
   @Override
   public void awaitQuiet() {
-    LocalCluster.sleep(QUIET);
+    cluster.sleep(QUIET);
   }
 
   @Override
-  public long fence() {
+  public void fence() {
     String refusal = cluster.change(new MirrorChange.Fence(name));
     if (refusal != null) {
       throw new MirrorException(MirrorException.Reason.CONFLICT, refusal);
     }
+  }
+
+  @Override
+  public long mirrorVersion() {
     return cluster.mirror(name).version();
   }
 

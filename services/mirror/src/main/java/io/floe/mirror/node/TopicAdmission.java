@@ -56,7 +56,7 @@ final class TopicAdmission {
           + " partitions";
     }
     TopicSpec spec = TopicSpec.of(name, partitionCount, replicationFactor, settings.configs());
-    if (LocalCluster.await(cluster.node().admin().createTopic(Caller.NODE, spec, true))
+    if (cluster.await(cluster.node().admin().createTopic(Caller.NODE, spec, true))
         instanceof AdminResult.Refused refused) {
       return refused.message();
     }

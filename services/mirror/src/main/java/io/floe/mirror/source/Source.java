@@ -9,7 +9,7 @@ import io.floe.mirror.core.AclPlan;
 import io.floe.mirror.core.SettingsPlan;
 import io.floe.model.metadata.OffsetGaps;
 import io.floe.model.metadata.TopicConfigs;
-import io.floe.model.mirror.MirrorSpec;
+import java.io.Closeable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
 /// A connection to a source cluster's admin API.
 ///
 /// Thread-safety: any thread; every method blocks. Errors: [MirrorException].
-public final class Source implements AutoCloseable {
+public final class Source implements Closeable {
   private static final int TIMEOUT_MILLIS = 10_000;
 
   /// For a client that does not keep its own timeout, as when its thread is stuck in a login.
@@ -62,6 +62,8 @@ public final class Source implements AutoCloseable {
 
   private final Admin admin;
   private final Map<String, Object> settings;
+  private final List<Runnable> onClose = new ArrayList<>();
+  private boolean isClosed;
 
   /// For what only Floe reports. Opened when it is first needed.
   private @Nullable ClusterConnection floe;
@@ -91,8 +93,7 @@ public final class Source implements AutoCloseable {
     this.settings = settings;
   }
 
-  public static Source open(SourceProfiles profiles, MirrorSpec spec) {
-    Map<String, Object> settings = profiles.connect(spec);
+  static Source open(Map<String, Object> settings) {
     try {
       return new Source(Admin.create(withTimeouts(settings)), settings);
     } catch (KafkaException e) {
@@ -108,6 +109,9 @@ public final class Source implements AutoCloseable {
   }
 
   private synchronized SegmentAdmin segments() {
+    if (isClosed) {
+      throw new MirrorException(MirrorException.Reason.UNAVAILABLE, "the connection is closed");
+    }
     if (floe == null) {
       floe = ClusterConnection.of(withTimeouts(settings));
     }
@@ -347,16 +351,25 @@ public final class Source implements AutoCloseable {
     return new MirrorException(MirrorException.Reason.SOURCE_UNUSABLE, "cannot " + message);
   }
 
+  /// Runs an action when this is closed, or now if it is.
+  public synchronized void onClose(Runnable action) {
+    if (isClosed) {
+      action.run();
+    } else {
+      onClose.add(action);
+    }
+  }
+
+  /// Fails the calls that are waiting. Idempotent.
   @Override
   public synchronized void close() {
-    if (floe != null) {
-      floe.close();
-    }
-    // Kafka's client does not close on an interrupted thread.
-    boolean isInterrupted = Thread.interrupted();
-    admin.close(Duration.ZERO);
-    if (isInterrupted) {
-      Thread.currentThread().interrupt();
+    if (!isClosed) {
+      isClosed = true;
+      onClose.forEach(Runnable::run);
+      admin.close(Duration.ZERO);
+      if (floe != null) {
+        floe.close();
+      }
     }
   }
 }

@@ -5,9 +5,11 @@ import io.floe.adminclient.Profile;
 import io.floe.adminclient.RemoteException;
 import io.floe.api.mirror.MirrorException;
 import io.floe.model.mirror.MirrorSpec;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the settings of a connection to a source. The profile is read each time, so a new password
@@ -17,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 public record SourceProfiles(@Nullable Path directory) {
 
   /// Errors: [MirrorException] if the profile is wrong, or no address can work with it.
-  public Map<String, Object> connect(MirrorSpec spec) {
+  Map<String, Object> connect(MirrorSpec spec, Consumer<Socket> onSocket) {
     try {
-      return ClientSettings.of(spec.source(), profile(spec), "floe-mirror");
+      return ClientSettings.of(spec.source(), profile(spec), "floe-mirror", onSocket);
     } catch (RemoteException e) {
       String message =
           String.valueOf(e.getMessage())

@@ -8,10 +8,10 @@ import io.floe.api.group.GroupPartition;
 import io.floe.api.group.OffsetCommit;
 import io.floe.mirror.cluster.LocalCluster;
 import io.floe.mirror.cluster.MirrorProgress;
+import io.floe.mirror.core.MirrorRules;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicRecord;
-import io.floe.model.mirror.CopiedOffsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -61,7 +61,8 @@ public final class GroupCopier {
           if (end >= 0) {
             offsets.put(
                 partition,
-                new CommittedOffset(CopiedOffsets.clamp(at.offset(), end), -1, at.metadata()));
+                new CommittedOffset(
+                    MirrorRules.SAFE.groupOffset(at.offset(), end), -1, at.metadata()));
           }
         });
     return offsets;
@@ -111,7 +112,7 @@ public final class GroupCopier {
               .flatMap(part -> commit(mirror, version, part, mayRetry, result).stream())
               .toList();
       if (!left.isEmpty()) {
-        LocalCluster.sleep(RETRY_PAUSE);
+        cluster.sleep(RETRY_PAUSE);
       }
     }
     return result;
@@ -130,7 +131,7 @@ public final class GroupCopier {
         (commit, outcome) -> {
           String group = "group " + commit.groupId() + ": ";
           try {
-            Map<GroupPartition, GroupError> refused = LocalCluster.await(outcome).refused();
+            Map<GroupPartition, GroupError> refused = cluster.await(outcome).refused();
             if (refused.isEmpty()) {
               copied.put(commit.groupId(), new Copied(commit.offsets(), System.nanoTime()));
             } else if (refused.values().stream().allMatch(GroupError.INVALID_REQUEST::equals)) {

@@ -1,5 +1,7 @@
 package io.floe.mirror.sync;
 
+import io.floe.api.jobs.Job;
+import io.floe.api.jobs.Pace;
 import io.floe.api.mirror.MirrorException;
 import io.floe.mirror.cluster.LocalCluster;
 import io.floe.mirror.cluster.MirrorProgress;
@@ -7,8 +9,9 @@ import io.floe.mirror.cluster.SyncReport;
 import io.floe.mirror.core.AclPlan;
 import io.floe.mirror.core.TombstoneWatch;
 import io.floe.mirror.source.Source;
+import io.floe.mirror.source.SourceConnections;
 import io.floe.mirror.source.SourceGroups;
-import io.floe.mirror.source.SourceProfiles;
+import io.floe.model.Backoff;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
@@ -17,6 +20,7 @@ import io.floe.model.mirror.Mirror;
 import io.floe.model.mirror.MirrorChange;
 import io.floe.model.mirror.MirrorSpec;
 import io.floe.model.mirror.MirrorTopic;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,33 +29,28 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Makes a pass over a mirror's source at each interval, while this node leads the metadata. Two
-/// nodes may do so for a moment, which the versions in their changes make harmless.
+/// The job that makes a pass over a mirror's source at each interval, while this node leads the
+/// metadata. Two nodes may do so for a moment, which the versions in their changes make harmless.
 ///
 /// Thread-safety: the public methods may be called from any thread, and do not block.
 public final class MirrorSync {
-  private static final Logger LOG = LoggerFactory.getLogger(MirrorSync.class);
   private static final Duration PASS_TIME_MAX = Duration.ofMinutes(2);
 
   private final String name;
   private final LocalCluster cluster;
-  private final SourceProfiles profiles;
-  private final Duration interval;
-  private final Thread thread;
-  private final Semaphore wakeUps = new Semaphore(0);
+  private final SourceConnections sources;
+  private final Job job;
+
+  /// Of the last pass that succeeded.
   private volatile @Nullable SyncReport report;
 
   /// When the pass that is under way began; null between passes.
   private volatile @Nullable Long passNanos;
 
-  // The following belong to the thread.
+  // The following belong to the job.
   private final TopicCopier topics;
   private final GroupCopier groups;
   private final ShareGroupCopier shareGroups;
@@ -59,63 +58,49 @@ public final class MirrorSync {
   private @Nullable Source source;
   private @Nullable MirrorSpec connectedWith;
 
+  /// The first pass waits for [#wake].
+  ///
+  /// @param sources closed by the caller, after [#close]
   public MirrorSync(
       String name,
       LocalCluster cluster,
-      SourceProfiles profiles,
+      SourceConnections sources,
       Duration interval,
       int replicationFactor) {
     this.name = name;
     this.cluster = cluster;
-    this.profiles = profiles;
-    this.interval = interval;
+    this.sources = sources;
     topics = new TopicCopier(cluster, replicationFactor);
     groups = new GroupCopier(cluster);
     shareGroups = new ShareGroupCopier(cluster);
-    thread = Thread.ofVirtual().name("floe-mirror-sync").unstarted(this::run);
-  }
-
-  public void start() {
-    thread.start();
+    Pace pace = new Pace(Pace.UNTIL_WOKEN, interval, Backoff.constant(interval));
+    job = cluster.node().jobs().repeat("mirror-sync-" + name, pace, this::step);
   }
 
   /// Begins the next pass without waiting for the interval.
   public void wake() {
-    wakeUps.release();
+    job.wake();
   }
 
   public void close() {
-    thread.interrupt();
+    job.close();
   }
 
   /// Null unless this node leads the metadata.
   public @Nullable SyncReport report() {
-    SyncReport last = report;
     Long began = passNanos;
-    return began != null && System.nanoTime() - began > PASS_TIME_MAX.toNanos()
-        ? Objects.requireNonNullElse(last, SyncReport.EMPTY)
-            .failed("a pass over the source has not ended within two minutes")
-        : last;
+    String problem =
+        began != null && System.nanoTime() - began > PASS_TIME_MAX.toNanos()
+            ? "a pass over the source has not ended within two minutes"
+            : job.problem();
+    SyncReport last = report;
+    return problem == null
+        ? last
+        : Objects.requireNonNullElse(last, SyncReport.EMPTY).failed(problem);
   }
 
-  private void run() {
-    try {
-      while (!Thread.currentThread().isInterrupted()) {
-        passNanos = System.nanoTime();
-        tryPass();
-        passNanos = null;
-        var _ = wakeUps.tryAcquire(interval.toNanos(), TimeUnit.NANOSECONDS);
-        wakeUps.drainPermits();
-      }
-    } catch (InterruptedException _) {
-      // The mirror was deleted, or the node stops.
-    } finally {
-      disconnect();
-    }
-  }
-
-  private void tryPass() {
-    SyncReport last = Objects.requireNonNullElse(report, SyncReport.EMPTY);
+  private void step() throws IOException {
+    passNanos = System.nanoTime();
     try {
       if (!cluster.leadsMetadata()) {
         report = null;
@@ -124,22 +109,18 @@ public final class MirrorSync {
       }
       MetadataState state = cluster.metadata();
       Mirror mirror = state.mirrors().mirrors().get(name);
+      SyncReport last = Objects.requireNonNullElse(report, SyncReport.EMPTY);
       report = mirror == null ? SyncReport.EMPTY : pass(state, mirror, last);
     } catch (RuntimeException e) {
       disconnect();
-      String problem =
-          e instanceof MirrorException ? String.valueOf(e.getMessage()) : "the pass failed: " + e;
-      boolean isFinished = cluster.metadata().mirrors().isFinished(name);
-      // After the last promotion, the source is expected to go away.
-      report = isFinished ? SyncReport.EMPTY : last.failed(problem);
-      if (!isFinished
-          && !last.problems().contains(problem)
-          && !Thread.currentThread().isInterrupted()) {
-        LOG.atWarn()
-            .addKeyValue("mirror", name)
-            .addKeyValue("cause", problem)
-            .log("topics, settings and offsets were not copied; retrying");
+      if (!cluster.metadata().mirrors().isFinished(name)) {
+        throw new IOException(
+            e instanceof MirrorException ? e.getMessage() : "the pass failed: " + e, e);
       }
+      // After the last promotion, the source is expected to go away.
+      report = SyncReport.EMPTY;
+    } finally {
+      passNanos = null;
     }
   }
 
@@ -278,7 +259,7 @@ public final class MirrorSync {
     Source connected = source;
     if (connected == null || !mirror.spec().equals(connectedWith)) {
       disconnect();
-      connected = Source.open(profiles, mirror.spec());
+      connected = sources.open(mirror.spec());
       source = connected;
       connectedWith = mirror.spec();
     }

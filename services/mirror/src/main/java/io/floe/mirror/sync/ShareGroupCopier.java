@@ -107,7 +107,7 @@ public final class ShareGroupCopier {
     } catch (MirrorException e) {
       return List.of(e.getMessage());
     }
-    for (GroupSetting here : LocalCluster.await(admin.configs(Caller.NODE, id))) {
+    for (GroupSetting here : cluster.await(admin.configs(Caller.NODE, id))) {
       String value = wanted.get(here.name());
       if (value != null
           && (value.equals(here.value())
@@ -122,9 +122,9 @@ public final class ShareGroupCopier {
         .toList();
   }
 
-  private static boolean setOffsetReset(GroupAdmin admin, String id, String value) {
+  private boolean setOffsetReset(GroupAdmin admin, String id, String value) {
     List<ConfigUpdate> update = List.of(new ConfigUpdate(OFFSET_RESET, value));
-    return LocalCluster.await(admin.alterConfigs(Caller.NODE, id, update, false))
+    return cluster.await(admin.alterConfigs(Caller.NODE, id, update, false))
         instanceof AdminResult.Done;
   }
 }

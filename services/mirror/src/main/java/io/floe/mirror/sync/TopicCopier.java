@@ -55,7 +55,7 @@ public final class TopicCopier {
   }
 
   public static boolean isSameTopic(MirrorTopic topic, Source.@Nullable Topic found) {
-    return found != null && topic.isCopyOf(found.id());
+    return found != null && MirrorRules.SAFE.isSameTopic(topic, found.id());
   }
 
   /// Why a name of the source cannot be created here, or null.

@@ -90,7 +90,7 @@ final class LocalReader implements RecordReader {
       if (read != null && read.logStartOffset() > position) {
         throw new LogStartMoved();
       }
-      LocalCluster.sleep(RETRY_PAUSE);
+      cluster.sleep(RETRY_PAUSE);
     }
     throw new MirrorException(
         MirrorException.Reason.UNAVAILABLE,

@@ -143,7 +143,7 @@ final class MetadataComparison {
         here =
             listing.shareGroups().containsKey(group.getKey())
                 ? startOffsets(group.getKey(), group.getValue())
-                : LocalCluster.await(
+                : cluster.await(
                     cluster
                         .node()
                         .groups()

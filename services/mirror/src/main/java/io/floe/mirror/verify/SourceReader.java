@@ -35,7 +35,8 @@ final class SourceReader implements RecordReader, AutoCloseable {
   private static final Duration SLACK = Duration.ofSeconds(2);
 
   private final Map<String, Object> settings;
-  private KafkaConsumer<ByteBuffer, ByteBuffer> consumer;
+  private volatile KafkaConsumer<ByteBuffer, ByteBuffer> consumer;
+  private volatile boolean isAborted;
   private int waitMillis = WAIT_MILLIS_MIN;
   private TopicPartition partition = new TopicPartition("", 0);
   private boolean mayLackBatches;
@@ -61,6 +62,15 @@ final class SourceReader implements RecordReader, AutoCloseable {
     close();
     waitMillis = newWaitMillis;
     consumer = connect(settings, waitMillis);
+    if (isAborted) {
+      consumer.wakeup();
+    }
+  }
+
+  /// Makes the present or the next wait fail. Any thread may call it, also after [#close].
+  void abort() {
+    isAborted = true;
+    consumer.wakeup();
   }
 
   /// Chooses the partition to read.

@@ -6,7 +6,7 @@ import io.floe.api.mirror.MirrorVerification;
 import io.floe.mirror.cluster.LocalCluster;
 import io.floe.mirror.cluster.MirrorProgress;
 import io.floe.mirror.source.Source;
-import io.floe.mirror.source.SourceProfiles;
+import io.floe.mirror.source.SourceConnections;
 import io.floe.mirror.sync.TopicCopier;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
@@ -50,7 +50,7 @@ public final class Verification implements Runnable {
 
   private final long number;
   private final LocalCluster cluster;
-  private final SourceProfiles profiles;
+  private final SourceConnections sources;
   private final Duration syncInterval;
   private final Mirror mirror;
   private final List<MirrorTopic> topics;
@@ -89,14 +89,14 @@ public final class Verification implements Runnable {
   public Verification(
       long number,
       LocalCluster cluster,
-      SourceProfiles profiles,
+      SourceConnections sources,
       Duration syncInterval,
       Mirror mirror,
       List<MirrorTopic> topics,
       boolean isWholeMirror) {
     this.number = number;
     this.cluster = cluster;
-    this.profiles = profiles;
+    this.sources = sources;
     this.syncInterval = syncInterval;
     this.mirror = mirror;
     this.topics = List.copyOf(topics);
@@ -126,7 +126,7 @@ public final class Verification implements Runnable {
   @Override
   public void run() {
     Outcome result = new Outcome(MirrorVerification.FAILED, "it failed; see the log of this node");
-    try (Source source = Source.open(profiles, mirror.spec())) {
+    try (Source source = sources.open(mirror.spec())) {
       String difference = compare(source);
       result =
           new Outcome(
@@ -140,7 +140,9 @@ public final class Verification implements Runnable {
               MirrorVerification.FAILED,
               Source.unusable("read the records", "Read on the topics", e).getMessage());
     } catch (RuntimeException e) {
-      LOG.atWarn().addKeyValue("mirror", mirror.name()).setCause(e).log("a verification failed");
+      if (!cluster.isStopped()) {
+        LOG.atWarn().addKeyValue("mirror", mirror.name()).setCause(e).log("a verification failed");
+      }
     } finally {
       outcome = result;
     }
@@ -167,6 +169,7 @@ public final class Verification implements Runnable {
         ranges.stream().mapToLong(range -> gaps(range).count(range.from(), range.to())).sum();
     var settings = source.settings(found.values().keySet()).values();
     try (SourceReader reader = new SourceReader(source.clientSettings())) {
+      source.onClose(reader::abort);
       for (Range range : ranges) {
         reader.assign(
             range.name(),
@@ -192,7 +195,7 @@ public final class Verification implements Runnable {
             + syncInterval.multipliedBy(INTERVALS).plus(PAUSE.multipliedBy(INTERVALS)).toNanos();
     String difference = metadata.difference();
     while (difference != null && System.nanoTime() - deadline < 0) {
-      LocalCluster.sleep(PAUSE);
+      cluster.sleep(PAUSE);
       difference = metadata.difference();
     }
     return difference;
@@ -208,7 +211,7 @@ public final class Verification implements Runnable {
     MirrorProgress progress = completeProgress(state);
     long deadline = System.nanoTime() + CATCH_UP.toNanos();
     while (isCatchingUp(progress, required) && System.nanoTime() - deadline < 0) {
-      LocalCluster.sleep(PAUSE);
+      cluster.sleep(PAUSE);
       progress = completeProgress(state);
     }
     var starts = source.offsets(counts, Source.Bound.START);
@@ -284,7 +287,7 @@ public final class Verification implements Runnable {
                                   >= 0))) {
         return progress;
       }
-      LocalCluster.sleep(PAUSE);
+      cluster.sleep(PAUSE);
     }
     throw new MirrorException(
         MirrorException.Reason.UNAVAILABLE, "a partition has no leader here that answers");

@@ -223,7 +223,10 @@ final class PlansTest {
     public void awaitQuiet() {}
 
     @Override
-    public long fence() {
+    public void fence() {}
+
+    @Override
+    public long mirrorVersion() {
       return 0;
     }
 

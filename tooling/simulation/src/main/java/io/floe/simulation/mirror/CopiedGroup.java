@@ -28,10 +28,7 @@ final class CopiedGroup {
 
   /// Reads the source and the local end now, and returns the commit.
   Runnable copy(long version, long offsetAtSource) {
-    long offset =
-        world.bug == MirrorBug.GROUP_OFFSET_UNCLAMPED
-            ? offsetAtSource
-            : CopiedOffsets.clamp(offsetAtSource, log.end);
+    long offset = world.rules.groupOffset(offsetAtSource, log.end);
     if (offset < offsetAtSource) {
       world.count(MirrorCase.OFFSET_CLAMPED);
     }
@@ -39,8 +36,7 @@ final class CopiedGroup {
       if (offset < 0 || version != world.mirrorVersion() || !world.topic().isMirrored()) {
         return;
       }
-      if (CopiedOffsets.mayReplace(storedOffset, storedEpoch)
-          || world.bug == MirrorBug.LOCAL_COMMIT_OVERWRITTEN) {
+      if (CopiedOffsets.mayReplace(storedOffset, storedEpoch, world.rules)) {
         World.check(!hasLocalCommit, LOCAL_KEPT, "offset " + storedOffset);
         World.check(offset <= Math.min(offsetAtSource, log.end), BOUNDED, "offset " + offset);
         storedOffset = offset;

@@ -37,10 +37,7 @@ final class CopiedLog {
   ///
   /// @param source when it served the batch; null if the batch covers deleted offsets
   boolean append(ByteBuffer batch, SourceLog.@Nullable View source) {
-    long expected =
-        world.bug == MirrorBug.EXPECTED_OFFSET_IGNORED ? end : BatchHeader.baseOffset(batch, 0);
-    if (MirrorGate.judge(world.topic().isMirrored(), end, expected, BatchKind.PLAIN)
-        != MirrorGate.Verdict.ADMIT) {
+    if (!isAdmitted(BatchHeader.baseOffset(batch, 0))) {
       return false;
     }
     World.check(!hasClientRecords, ORDER, "offset " + end);
@@ -77,6 +74,12 @@ final class CopiedLog {
     return true;
   }
 
+  private boolean isAdmitted(long expectedOffset) {
+    return MirrorGate.judge(
+            world.topic().isMirrored(), end, expectedOffset, BatchKind.PLAIN, world.rules)
+        == MirrorGate.Verdict.ADMIT;
+  }
+
   /// Stands for a seal, which lets the log jump.
   void seal(SourceLog.View source) {
     long next = MirrorJump.nextBase(world.state, World.PARTITION, end);
@@ -106,10 +109,7 @@ final class CopiedLog {
   }
 
   void clientAppend() {
-    boolean isMirrored =
-        world.topic().isMirrored() && world.bug != MirrorBug.CLIENT_WRITES_WHILE_MIRRORED;
-    if (MirrorGate.judge(isMirrored, end, MirrorGate.FROM_CLIENT, BatchKind.PLAIN)
-        == MirrorGate.Verdict.ADMIT) {
+    if (isAdmitted(MirrorGate.FROM_CLIENT)) {
       world.count(MirrorCase.CLIENT_WROTE);
       hasClientRecords = true;
       end++;

@@ -41,7 +41,7 @@ final class MirrorLeader implements MirrorCore.Host {
     this.log = log;
     this.proposals = proposals;
     epoch = world.partition().last().epoch();
-    core = new MirrorCore(this, world.bug.rules());
+    core = new MirrorCore(this, world.rules);
   }
 
   private boolean fails(int oneIn) {
@@ -49,7 +49,7 @@ final class MirrorLeader implements MirrorCore.Host {
   }
 
   private boolean seesTopic() {
-    return world.bug == MirrorBug.TOPIC_MATCHED_BY_NAME || world.topic().isCopyOf(source.id);
+    return world.rules.isSameTopic(world.topic(), source.id);
   }
 
   /// Makes a request, lets the source serve it, or delivers the response.

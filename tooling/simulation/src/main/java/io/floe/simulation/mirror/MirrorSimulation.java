@@ -90,7 +90,7 @@ public final class MirrorSimulation {
             world.mirrorVersion(),
             topic,
             1,
-            SettingsPlan.of(settings, FeatureLevel.MIRRORS, world.bug.rules()).configs(),
+            SettingsPlan.of(settings, FeatureLevel.MIRRORS, world.rules).configs(),
             List.of(source.logStart)));
     World.check(
         world.topicRecord().number(TopicConfigs.RETENTION_MS) == -1, SETTINGS, "retention.ms");
@@ -219,7 +219,7 @@ public final class MirrorSimulation {
 
   private void attemptPromotion() {
     verify();
-    List<String> obstacles = Promotion.attempt(new Promoter(), world.bug.rules());
+    List<String> obstacles = Promotion.attempt(new Promoter(), world.rules);
     world.tell("promotion: " + obstacles);
     world.count(obstacles.isEmpty() ? MirrorCase.PROMOTED : MirrorCase.PROMOTION_HELD_BACK);
   }
@@ -254,10 +254,12 @@ public final class MirrorSimulation {
     }
 
     @Override
-    public long fence() {
-      if (world.bug != MirrorBug.OFFSET_COPY_NOT_FENCED) {
-        world.change(new MirrorChange.Fence(World.MIRROR));
-      }
+    public void fence() {
+      world.change(new MirrorChange.Fence(World.MIRROR));
+    }
+
+    @Override
+    public long mirrorVersion() {
       return world.mirrorVersion();
     }
 

@@ -38,7 +38,7 @@ final class World {
   static final PartitionId PARTITION = new PartitionId(new TopicId(new UUID(1, 1)), 0);
 
   final Random random;
-  final MirrorBug bug;
+  final PlantedRules rules;
 
   /// Whether the source may lose batches and epochs to compaction, or skip offsets.
   final boolean hasSparseSource;
@@ -51,7 +51,7 @@ final class World {
 
   World(long seed, MirrorBug bug, @Nullable Consumer<String> story) {
     random = new Random(new SplittableRandom(seed).nextLong());
-    this.bug = bug;
+    rules = new PlantedRules(bug);
     hasSparseSource = seed % 5 == 0;
     this.story = story;
     submit(new MetadataCommand.FoundCluster("here", FeatureLevel.RELEASE_0_4));

@@ -12,6 +12,7 @@ import io.floe.consensus.raft.core.Membership;
 import io.floe.consensus.recovery.MetadataCopy;
 import io.floe.consensus.tiering.TieringException;
 import io.floe.consensus.tiering.TieringHost;
+import io.floe.consensus.tiering.TieringRules;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;
@@ -49,7 +50,7 @@ final class OneNodeMetadata implements TieringHost {
 
   private final LongSupplier clockMillis;
   private final Random random;
-  private final TieringBug bug;
+  private final TieringRules rules;
   private MetadataState state = MetadataState.EMPTY;
   private Observer observer = (_, _, _) -> {};
 
@@ -59,7 +60,7 @@ final class OneNodeMetadata implements TieringHost {
 
   OneNodeMetadata(long seed, LongSupplier clockMillis, TieringBug bug, FeatureLevel level) {
     this.clockMillis = clockMillis;
-    this.bug = bug;
+    rules = bug.rules();
     random = new Random(seed);
     require(new MetadataCommand.FoundCluster(ClusterId.of(new UUID(random(), -1)), level));
     require(new MetadataCommand.RegisterNode(NODE));
@@ -107,7 +108,8 @@ final class OneNodeMetadata implements TieringHost {
 
   /// Returns the refusal, or null.
   @Nullable String apply(MetadataCommand command) {
-    return switch (bug.decide(state, CommandCodec.decode(CommandCodec.encode(command)))) {
+    MetadataCommand received = CommandCodec.decode(CommandCodec.encode(command));
+    return switch (MetadataMachine.decide(state, received, rules)) {
       case Decision.Refused refused -> refused.refusal().message();
       case Decision.Accepted accepted -> {
         MetadataState before = state;

@@ -131,7 +131,8 @@ public final class PebibyteSimulation implements PartitionLeaders {
             state,
             Objects.requireNonNull(state.topic(id.topic())),
             log.partition(id),
-            new TieringSimulation.HealthyFacts(0));
+            new TieringSimulation.HealthyFacts(0),
+            TieringRules.SAFE);
     for (List<SegmentRecord> batch : TieringCommand.batches(due)) {
       log.commit(
           new TieringCommand.Evict(

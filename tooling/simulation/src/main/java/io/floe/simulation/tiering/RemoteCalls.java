@@ -5,13 +5,15 @@ import io.floe.consensus.recovery.MetadataCopy;
 import io.floe.consensus.tiering.Bucket;
 import io.floe.consensus.tiering.TieringException;
 import io.floe.consensus.tiering.TieringHost;
+import io.floe.consensus.tiering.Workers;
 import io.floe.model.metadata.MetadataState;
+import java.util.List;
 import java.util.Map;
 
 /// The bucket and the metadata as a process reaches them: each request takes time and may fail.
 record RemoteCalls(
     Processes processes, MemoryBucket bucket, OneNodeMetadata log, TieringChecks checks)
-    implements Bucket, TieringHost {
+    implements Bucket, TieringHost, Workers {
   @Override
   public void put(String key, byte[] bytes) throws TieringException {
     processes.request(
@@ -45,6 +47,13 @@ record RemoteCalls(
           bucket.delete(key);
           return true;
         });
+  }
+
+  @Override
+  public <T> void forEach(List<T> items, Task<T> task) throws TieringException {
+    for (T item : items) {
+      task.run(item);
+    }
   }
 
   @Override

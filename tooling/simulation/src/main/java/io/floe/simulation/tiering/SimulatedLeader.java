@@ -1,5 +1,6 @@
 package io.floe.simulation.tiering;
 
+import io.floe.consensus.compaction.CompactionRules;
 import io.floe.consensus.compaction.PassInput;
 import io.floe.consensus.compaction.PassScope;
 import io.floe.consensus.metadata.core.MetadataCommand;
@@ -115,21 +116,11 @@ final class SimulatedLeader implements PartitionLeaders {
   }
 
   /// Rewrites all that a pass may cover into one segment.
-  void compact(TieringSimulation.Uploads uploads, TieringBug bug) throws TieringException {
+  void compact(TieringSimulation.Uploads uploads, CompactionRules rules) throws TieringException {
     TopicRecord topic = Objects.requireNonNull(log.metadata().topic(compacted.topic()));
     PartitionRecord partition = log.partition(compacted);
-    TopicRecord seen =
-        bug == TieringBug.COMPACTS_BEYOND_UPLOADS
-            ? new TopicRecord(
-                topic.id(),
-                topic.name(),
-                1,
-                topic.configs().minus("remote.storage.enable"),
-                topic.partitions(),
-                topic.version())
-            : topic;
     List<PassInput> inputs =
-        PassScope.of(seen, partition, new ScopeFacts(contents(compacted)), log.nowMillis())
+        PassScope.of(topic, partition, new ScopeFacts(contents(compacted)), log.nowMillis(), rules)
             .inputs();
     if (inputs.size() < 2) {
       return;

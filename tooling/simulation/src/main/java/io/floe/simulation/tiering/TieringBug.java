@@ -1,21 +1,13 @@
 package io.floe.simulation.tiering;
 
-import io.floe.consensus.metadata.core.Decision;
-import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.MetadataMachine;
-import io.floe.consensus.metadata.core.TieringCommand;
-import io.floe.consensus.metadata.core.TieringEvent;
+import io.floe.consensus.compaction.CompactionRules;
 import io.floe.consensus.tiering.TieringRules;
-import io.floe.model.metadata.MetadataState;
-import io.floe.model.metadata.PartitionRecord;
-import io.floe.model.metadata.TieringState;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Broken rules that the checks must catch.
 public enum TieringBug {
   NONE,
   EVICTS_BEFORE_POINT,
+  EVICTS_DAMAGED_OBJECT,
   OLD_SWEEP_NUMBER_ACCEPTED,
   STALE_ROOT_ACCEPTED,
   PINS_LISTED_EARLY,
@@ -27,6 +19,26 @@ public enum TieringBug {
 
   TieringRules rules() {
     return new TieringRules() {
+      @Override
+      public boolean evictsOnlyListed() {
+        return TieringBug.this != EVICTS_BEFORE_POINT;
+      }
+
+      @Override
+      protected boolean evictsOnlyIntact() {
+        return TieringBug.this != EVICTS_DAMAGED_OBJECT;
+      }
+
+      @Override
+      protected boolean refusesSweptUploads() {
+        return TieringBug.this != OLD_SWEEP_NUMBER_ACCEPTED;
+      }
+
+      @Override
+      protected boolean refusesStaleArchives() {
+        return TieringBug.this != STALE_ROOT_ACCEPTED;
+      }
+
       @Override
       protected boolean exportsOffsetsFirst() {
         return TieringBug.this != OFFSETS_EXPORTED_LAST;
@@ -54,41 +66,12 @@ public enum TieringBug {
     };
   }
 
-  /// The state by which a command or an eviction is judged.
-  MetadataState seen(MetadataState state, @Nullable MetadataCommand command) {
-    TieringState now = state.tiering();
-    long sweep = now.sweep();
-    if (this == OLD_SWEEP_NUMBER_ACCEPTED
-        && command instanceof TieringCommand.CommitUploads commit) {
-      sweep = commit.objects().getFirst().key().sweep();
-    } else if (this != EVICTS_BEFORE_POINT
-        || !(command == null || command instanceof TieringCommand.Evict)) {
-      return state;
-    }
-    MetadataState.Draft draft = state.draft();
-    draft.tiering =
-        new TieringState(
-            sweep,
-            now.sweepMillis(),
-            now.begunPoint(),
-            now.token(),
-            Long.MAX_VALUE,
-            now.points(),
-            now.ancestors(),
-            now.retired());
-    return draft.done();
-  }
-
-  Decision decide(MetadataState state, MetadataCommand command) {
-    if (this == STALE_ROOT_ACCEPTED && command instanceof TieringCommand.Archive archive) {
-      PartitionRecord partition = state.partition(archive.first().partition());
-      if (partition != null && archive.entries() < partition.chain().size()) {
-        return new Decision.Accepted(
-            List.of(
-                new TieringEvent.PrefixArchived(
-                    archive.first().partition(), archive.entries(), archive.archive())));
+  CompactionRules compactionRules() {
+    return new CompactionRules() {
+      @Override
+      protected boolean staysWithinUploads() {
+        return TieringBug.this != COMPACTS_BEYOND_UPLOADS;
       }
-    }
-    return MetadataMachine.decide(seen(state, command), command);
+    };
   }
 }

@@ -7,6 +7,7 @@ public enum TieringCase {
   LONG_PAUSE,
   UPLOAD,
   EVICTION,
+  DAMAGE_FOUND,
   ARCHIVE,
   DEEP_ARCHIVE,
   REWRITE,

@@ -19,6 +19,7 @@ import io.floe.model.metadata.TieringState;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.simulation.World;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ import java.util.function.Consumer;
 final class TieringChecks implements OneNodeMetadata.Observer {
   private static final String LISTED =
       "T1 the last replica goes only after a point lists the object";
+  private static final String INTACT = "the last replica goes only if the object is intact";
   private static final String KEPT = "T2 nothing reachable is deleted";
   private static final String UNCHANGED = "T3 archiving changes no segment";
   private static final String COMPLETE = "T4 a point has what was committed before it";
@@ -143,6 +145,8 @@ final class TieringChecks implements OneNodeMetadata.Observer {
         Objects.requireNonNull(partition.chain().get(partition.indexOf(event.segment())).remote());
     check(
         reachOf(state.tiering().committedPoint()).contains(object.key().toString()), LISTED, event);
+    byte[] stored = bucket.objects.get(object.key().toString());
+    check(Arrays.equals(stored, TieringSimulation.INTACT_OBJECT), INTACT, event);
   }
 
   private void archived(PartitionId id) {

@@ -8,7 +8,9 @@ import io.floe.consensus.recovery.RecoveryInput;
 import io.floe.consensus.recovery.RecoveryPlanner;
 import io.floe.consensus.recovery.RecoveryRefused;
 import io.floe.consensus.tiering.Archiver;
+import io.floe.consensus.tiering.Bucket;
 import io.floe.consensus.tiering.Catalog;
+import io.floe.consensus.tiering.Eviction;
 import io.floe.consensus.tiering.EvictionPlan;
 import io.floe.consensus.tiering.PointWriter;
 import io.floe.consensus.tiering.RestorePoint;
@@ -28,6 +30,7 @@ import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.simulation.World;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 public final class TieringSimulation {
   /// The topic that the group reads.
   static final String CONSUMED = "orders";
+
+  /// The bytes of a segment's object, unless the store has damaged them.
+  static final byte[] INTACT_OBJECT = new byte[2];
 
   private static final int SECONDS = 90;
   private static final int CALM_SECONDS_MAX = 300;
@@ -59,11 +65,16 @@ public final class TieringSimulation {
   private final RemoteCalls calls;
   private final MemoryBucket bucket = new MemoryBucket();
 
+  /// Whether the store damages some objects, and the reads of footers may be slow or fail. Only in
+  /// every fifth seed, so that the evictors of the others race at full speed.
+  private final boolean hasFaultyObjects;
+
   private TieringSimulation(
       long seed, TieringBug bug, World<TieringCase> world, Processes processes) {
     this.world = world;
     this.processes = processes;
     this.bug = bug;
+    hasFaultyObjects = seed % 5 == 0;
     log = new OneNodeMetadata(seed, () -> world.nowNanos() / World.MILLISECOND, bug);
     leader = new SimulatedLeader(world, processes, log);
     checks = new TieringChecks(world, bucket, log, leader.partitions);
@@ -86,7 +97,7 @@ public final class TieringSimulation {
   private void run() {
     PointWriter.Settings settings = new PointWriter.Settings(1_000, 1 + world.below(3), 1_000);
     processes.start("leader", 200, leader::work);
-    processes.start("compactor", 4_000, () -> leader.compact(this::put, bug));
+    processes.start("compactor", 4_000, () -> leader.compact(this::put, bug.compactionRules()));
     for (int pace : List.of(1, 10)) {
       UploadQueue queue = new UploadQueue(OneNodeMetadata.NODE.writer());
       processes.start("uploader", pace == 1 ? 100 : 60_000, () -> upload(queue));
@@ -123,7 +134,8 @@ public final class TieringSimulation {
 
   private RemoteSegment.Uploaded put(ObjectKey key, long digest, long stableOffset)
       throws TieringException {
-    calls.put(key.toString(), new byte[2]);
+    boolean isDamaged = hasFaultyObjects && world.strikes(20);
+    calls.put(key.toString(), isDamaged ? new byte[] {0, 1} : INTACT_OBJECT);
     return new RemoteSegment.Uploaded(key, digest, 1, 1, 0, 0, stableOffset, 0, false);
   }
 
@@ -156,19 +168,25 @@ public final class TieringSimulation {
 
   private void evict() throws TieringException {
     for (PartitionId id : List.copyOf(leader.partitions.keySet())) {
-      MetadataState state = bug.seen(log.metadata(), null);
+      MetadataState state = log.metadata();
       TopicRecord topic = state.topic(id.topic());
       List<SegmentRecord> due =
           topic == null
               ? List.of()
               : EvictionPlan.byRetention(
-                  state, topic, log.partition(id), new HealthyFacts(log.nowMillis()));
-      if (!due.isEmpty()) {
-        calls.commit(
-            new TieringCommand.Evict(
-                due.stream().map(each -> Objects.requireNonNull(each.remote()).key()).toList()));
+                  state, topic, log.partition(id), new HealthyFacts(log.nowMillis()), bug.rules());
+      if (!new Eviction(this::readFooter, calls, calls, bug.rules()).run(due).damage().isEmpty()) {
+        world.count(TieringCase.DAMAGE_FOUND);
       }
       var _ = new Archiver(calls, calls, SMALL_PAGES).run(id);
+    }
+  }
+
+  private void readFooter(SegmentRecord segment) throws TieringException {
+    String key = Objects.requireNonNull(segment.remote()).key().toString();
+    Bucket store = hasFaultyObjects ? calls : bucket;
+    if (!Arrays.equals(store.get(key, INTACT_OBJECT.length), INTACT_OBJECT)) {
+      throw new TieringException("object " + key + " is corrupt", true, null);
     }
   }
 

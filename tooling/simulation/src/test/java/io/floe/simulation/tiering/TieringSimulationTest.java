@@ -51,6 +51,7 @@ final class TieringSimulationTest {
   @ParameterizedTest
   @CsvSource({
     "EVICTS_BEFORE_POINT, 1, T1",
+    "EVICTS_DAMAGED_OBJECT, 5, the object is intact",
     "OLD_SWEEP_NUMBER_ACCEPTED, 4, T2",
     "STALE_ROOT_ACCEPTED, 1, I8",
     "PINS_LISTED_EARLY, 1, T2",

@@ -9,8 +9,10 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
@@ -64,6 +66,11 @@ final class ScriptedSource implements AutoCloseable {
           ApiKeys.DESCRIBE_LOG_DIRS, 2,
           ApiKeys.LIST_GROUPS, 4);
 
+  /// The requests that get no response.
+  final Set<ApiKeys> ignored = ConcurrentHashMap.newKeySet();
+
+  final Queue<ApiKeys> unanswered = new ConcurrentLinkedQueue<>();
+
   private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
   private final Map<String, Topic> topics = new ConcurrentHashMap<>();
@@ -107,6 +114,10 @@ final class ScriptedSource implements AutoCloseable {
       while (true) {
         ByteBuffer bytes = ByteBuffer.wrap(in.readNBytes(in.readInt()));
         RequestHeader header = RequestHeader.parse(bytes);
+        if (ignored.contains(header.apiKey())) {
+          unanswered.add(header.apiKey());
+          continue;
+        }
         ApiMessage request =
             AbstractRequest.parseRequest(
                     header.apiKey(), header.apiVersion(), new ByteBufferAccessor(bytes))
