@@ -159,6 +159,10 @@ final class NodeThreadsTest {
   private List<String> started(Pattern pattern) {
     Map<Long, String> now = threads();
     now.keySet().removeAll(before.keySet());
+    now.remove(Thread.currentThread().threadId());
+    // The directory store has one pool for the process, whose idle threads belong to no node.
+    now.values()
+        .removeIf(thread -> thread.contains("\"floe-objects-") && !thread.contains("io.floe."));
     return now.values().stream().filter(thread -> pattern.matcher(thread).find()).toList();
   }
 

@@ -169,13 +169,12 @@ public final class Jobs {
     CompletableFuture<Void> passed = new CompletableFuture<>();
     Runnable fail = () -> passed.completeExceptionally(closed());
     onClose(fail);
-    after(
-        name,
-        pause,
+    Runnable pass =
         () -> {
           closeActions.remove(fail);
           passed.complete(null);
-        });
+        };
+    Future<?> unusedTimer = after(name, pause, pass);
     return passed;
   }
 
@@ -222,7 +221,7 @@ public final class Jobs {
       isClosed = true;
       executors.forEach(ExecutorService::shutdown);
     }
-    for (Runnable action : closeActions) {
+    for (Runnable action : List.copyOf(closeActions)) {
       if (closeActions.remove(action)) {
         action.run();
       }

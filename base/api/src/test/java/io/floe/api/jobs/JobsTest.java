@@ -169,7 +169,7 @@ final class JobsTest {
               Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> uncaught.add(e));
               throw planted;
             });
-    var unused = exhausted.after("task", SOON, () -> {});
+    var unusedTimer = exhausted.after("task", SOON, () -> {});
 
     assertThat(uncaught.poll(1, TimeUnit.MINUTES)).isSameAs(planted);
   }

@@ -44,8 +44,6 @@ public final class FakeNode implements PeerRpc {
 
   public volatile Security security = Security.TRUSTED;
 
-  public final Jobs jobs = new Jobs(Thread.ofVirtual().factory());
-
   /// Joins `peers`, which it then counts as live.
   public FakeNode(
       int id,

@@ -510,6 +510,6 @@ public class MemoryLog implements LogService, Log, AutoCloseable {
   @Override
   public void close() {
     thread.shutdownNow();
-    var _ = jobs.close(Duration.ZERO);
+    var _ = jobs.close(Duration.ofMillis(500));
   }
 }
