@@ -173,7 +173,7 @@ public final class NodeAdmin implements Admin {
 
   @Override
   public CompactionAdmin compaction() {
-    return new NodeCompactionAdmin(node.metadata(), peers);
+    return new NodeCompactionAdmin(node.metadata(), peers, jobs);
   }
 
   @Override

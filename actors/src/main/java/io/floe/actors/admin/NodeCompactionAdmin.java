@@ -6,6 +6,7 @@ import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.CompactionAdmin;
 import io.floe.api.admin.PartitionCompaction;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.peer.LeaderCalls;
 import io.floe.api.peer.LeaderOutcome;
 import io.floe.api.peer.LeaderRequest;
@@ -46,10 +47,12 @@ final class NodeCompactionAdmin implements CompactionAdmin {
 
   private final Supplier<MetadataState> metadata;
   private final LeaderCalls leaders;
+  private final Jobs jobs;
   private final @Nullable CompactionCalls calls;
 
   /// @param peers null on a node that can ask no leader
-  NodeCompactionAdmin(Supplier<MetadataState> metadata, @Nullable PeerRpc peers) {
+  NodeCompactionAdmin(Supplier<MetadataState> metadata, @Nullable PeerRpc peers, Jobs jobs) {
+    this.jobs = jobs;
     this.metadata = metadata;
     this.leaders = LeaderCalls.toWriters(metadata);
     this.calls = peers == null ? null : new CompactionCalls(peers);
@@ -146,7 +149,7 @@ final class NodeCompactionAdmin implements CompactionAdmin {
     // The last attempt may follow a pause that begins within the retry time.
     long deadlineNanos = System.nanoTime() + RETRY_TIME.plus(RETRY_PAUSE).toNanos();
     return leaders
-        .ask(ids(id, wanted), start, LeaderRetry.idempotent(RETRY_PAUSE), deadlineNanos)
+        .ask(ids(id, wanted), start, LeaderRetry.idempotent(RETRY_PAUSE), deadlineNanos, jobs)
         .thenApply(
             outcomes ->
                 outcomes.entrySet().stream()

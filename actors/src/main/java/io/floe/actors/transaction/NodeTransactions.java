@@ -2,6 +2,7 @@ package io.floe.actors.transaction;
 
 import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.limits.Limit;
 import io.floe.api.log.Log;
 import io.floe.api.transaction.OffsetsParticipant;
@@ -47,6 +48,7 @@ public final class NodeTransactions implements Transactions, Verifier {
   private final StateTopic topic;
   private final CoordinatorRouter router;
   private final MarkerSender markers;
+  private final Jobs jobs;
 
   /// The instance that forwards; null if it is this one.
   private final @Nullable NodeTransactions forwarding;
@@ -56,11 +58,13 @@ public final class NodeTransactions implements Transactions, Verifier {
       StateTopic topic,
       CoordinatorRouter router,
       MarkerSender markers,
+      Jobs jobs,
       @Nullable NodeTransactions forwarding) {
     this.view = view;
     this.topic = topic;
     this.router = router;
     this.markers = markers;
+    this.jobs = jobs;
     this.forwarding = forwarding;
   }
 
@@ -84,7 +88,7 @@ public final class NodeTransactions implements Transactions, Verifier {
             "transactions");
     CoordinatorRouter router = new CoordinatorRouter(log, node.peers(), markers, actor);
     return new NodeTransactions(
-        log, new StateTopic(log, node.admin(), settings), router, markers, null);
+        log, new StateTopic(log, node.admin(), settings), router, markers, node.jobs(), null);
   }
 
   /// Starts coordinating and writing markers. A partition may call [#verifier] from now on.
@@ -94,7 +98,9 @@ public final class NodeTransactions implements Transactions, Verifier {
 
   @Override
   public Transactions local() {
-    return forwarding == null ? new NodeTransactions(view, topic, router, markers, this) : this;
+    return forwarding == null
+        ? new NodeTransactions(view, topic, router, markers, jobs, this)
+        : this;
   }
 
   @Override
@@ -252,7 +258,8 @@ public final class NodeTransactions implements Transactions, Verifier {
                       lists.stream()
                           .flatMap(list -> list.join().stream())
                           .sorted(Comparator.comparing(TransactionDescription::transactionalId))
-                          .toList());
+                          .toList(),
+                  jobs.run("transactions-list"));
         });
   }
 

@@ -1,5 +1,6 @@
 package io.floe.api.peer;
 
+import io.floe.api.jobs.Jobs;
 import io.floe.api.log.MetadataView;
 import io.floe.api.peer.LeaderOutcome.Answered;
 import io.floe.api.peer.LeaderOutcome.NotDone;
@@ -11,6 +12,7 @@ import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -187,16 +189,17 @@ public final class LeaderCalls {
     return outcomes;
   }
 
-  /// Repeats by the rule. Later attempts start on the common pool.
+  /// Repeats by the rule. Later attempts start as jobs, and the call fails when the node closes.
   ///
   /// @return an outcome for each partition, in the given order
   public <A> CompletionStage<Map<PartitionId, LeaderOutcome<A>>> ask(
       Collection<PartitionId> partitions,
       LeaderRequest<A> request,
       LeaderRetry retry,
-      long deadlineNanos) {
+      long deadlineNanos,
+      Jobs jobs) {
     Map<PartitionId, LeaderOutcome<A>> outcomes = initial(partitions);
-    return repeat(partitions, request, retry, deadlineNanos, outcomes, 1)
+    return repeat(partitions, request, retry, deadlineNanos, jobs, outcomes, 1)
         .thenApply(done -> outcomes);
   }
 
@@ -205,6 +208,7 @@ public final class LeaderCalls {
       LeaderRequest<A> request,
       LeaderRetry retry,
       long deadlineNanos,
+      Jobs jobs,
       Map<PartitionId, LeaderOutcome<A>> outcomes,
       int attempts) {
     return attempt(partitions, request, outcomes)
@@ -215,11 +219,11 @@ public final class LeaderCalls {
               if (left.isEmpty() || reaches(pauseNanos, deadlineNanos)) {
                 return CompletableFuture.completedFuture(null);
               }
-              return CompletableFuture.runAsync(
-                      () -> {}, CompletableFuture.delayedExecutor(pauseNanos, TimeUnit.NANOSECONDS))
+              return jobs.after("leader-retry", Duration.ofNanos(pauseNanos))
                   .thenCompose(
                       paused ->
-                          repeat(left, request, retry, deadlineNanos, outcomes, attempts + 1));
+                          repeat(
+                              left, request, retry, deadlineNanos, jobs, outcomes, attempts + 1));
             });
   }
 

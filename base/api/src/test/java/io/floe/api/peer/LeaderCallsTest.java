@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
 import com.sun.management.ThreadMXBean;
+import io.floe.api.jobs.Jobs;
 import io.floe.api.peer.LeaderOutcome.Answered;
 import io.floe.api.peer.LeaderOutcome.NotDone;
 import io.floe.api.peer.LeaderOutcome.Unknown;
@@ -53,7 +54,8 @@ class LeaderCallsTest {
     PartitionId id = id(1);
     return Objects.requireNonNull(
         switch (way) {
-          case ASK -> join(calls.ask(List.of(id), request, retry, deadline)).get(id);
+          case ASK ->
+              join(calls.ask(List.of(id), request, retry, deadline, new Jobs(Thread::new))).get(id);
           case AWAIT -> calls.await(List.of(id), request, retry, deadline).get(id);
           case AWAIT_ONE ->
               calls.awaitOne(id.topic(), id.index(), new Blocking(request), id, retry, deadline);
