@@ -704,6 +704,7 @@ class GuardRulesTest {
             "transactions",
             "peers",
             "metrics",
+            "jobs",
             "findings",
             "security",
             "mirrors",
