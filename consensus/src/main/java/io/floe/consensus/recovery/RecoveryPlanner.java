@@ -161,7 +161,11 @@ public final class RecoveryPlanner {
       draft.nextEpoch = Math.max(draft.nextEpoch, replica.epoch() + 1);
       SurvivingChain.Held found = new SurvivingChain.Held(survivor.store(), replica);
       TopicId topic = replica.partition().topic();
-      if (surviving.topic(topic) != null) {
+      if (replica.partition().index() >= MetadataLimits.CLUSTER_PARTITIONS_MAX) {
+        // No cluster has such a partition, and adding those below it would fill the heap.
+        quarantined.add(
+            found.quarantined(Cause.UNREADABLE, topic.toString(), replica.baseOffset()));
+      } else if (surviving.topic(topic) != null) {
         held.computeIfAbsent(replica.partition(), _ -> new ArrayList<>()).add(found);
       } else if (found.hasRecords()) {
         quarantined.add(

@@ -25,6 +25,7 @@ import io.floe.model.TopicId;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.KafkaEndpoint;
+import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
@@ -239,6 +240,17 @@ class RecoveryPlannerTest {
     assertThat(plan.report().quarantined())
         .extracting(Quarantined::cause, Quarantined::topic)
         .containsExactly(tuple(Cause.UNKNOWN_TOPIC, unknown.toString()));
+  }
+
+  @Test
+  void quarantinesAReplicaOfAPartitionBeyondTheLimit() throws Exception {
+    PartitionId impossible = new PartitionId(TOPIC, MetadataLimits.CLUSTER_PARTITIONS_MAX);
+    RecoveryPlan plan = plan(null, survivor(1, replica(impossible, 3, 0, 20, true)));
+
+    assertThat(plan.report().partitions()).hasSize(1);
+    assertThat(plan.report().quarantined())
+        .extracting(Quarantined::cause)
+        .containsExactly(Cause.UNREADABLE);
   }
 
   @Test
