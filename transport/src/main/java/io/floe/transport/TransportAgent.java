@@ -4,6 +4,7 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.exceptions.RegistrationException;
+import io.floe.model.Backoff;
 import io.floe.model.InlineTasks;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
@@ -15,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -44,8 +46,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
 
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
   private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-  private static final long RESTART_PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
-  private static final long RESTART_PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+  private static final Backoff RESTART = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
   private static final long RESTART_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
   private static final int RESTARTS_PER_MINUTE_MAX = 10;
   private static final long FAREWELL_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
@@ -89,7 +90,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
   private int planes;
   private long brokenNanos;
   private long nextLaunchNanos;
-  private long launchPauseNanos = RESTART_PAUSE_NANOS_MIN;
+  private int failedLaunches;
   private long tickedNanos;
   private long sampledNanos;
   private long readSinceWakeBytes;
@@ -504,7 +505,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
   private void scheduleLaunch(long now) {
     brokenNanos = now;
     nextLaunchNanos = now;
-    launchPauseNanos = RESTART_PAUSE_NANOS_MIN;
+    failedLaunches = 0;
   }
 
   private void closePlane(String cause) {
@@ -543,8 +544,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
         fail(e);
         return 1;
       }
-      nextLaunchNanos = System.nanoTime() + launchPauseNanos;
-      launchPauseNanos = Math.min(2 * launchPauseNanos, RESTART_PAUSE_NANOS_MAX);
+      nextLaunchNanos = System.nanoTime() + RESTART.pauseNanos(++failedLaunches);
     }
     return 1;
   }

@@ -79,7 +79,7 @@ final class QuorumCodec {
           trailing(Integer.class, U16, 0));
 
   private static final Format<@Nullable NodeId> LEADER =
-      I32.as(
+      I32.<@Nullable NodeId>as(
           NodeId.class,
           id -> id < 0 ? null : new NodeId(id),
           node -> node == null ? -1 : node.value());

@@ -18,6 +18,8 @@ public record Backoff(Duration min, Duration max) {
     return new Backoff(pause, pause);
   }
 
+  /// The pause before the next attempt.
+  ///
   /// @param failures how many attempts in a row have failed, from 1
   public long pauseNanos(int failures) {
     long nanos = min.toNanos();
@@ -25,5 +27,10 @@ public record Backoff(Duration min, Duration max) {
       nanos *= 2;
     }
     return Math.min(nanos, max.toNanos());
+  }
+
+  /// As [#pauseNanos], rounded down.
+  public long pauseMillis(int failures) {
+    return pauseNanos(failures) / 1_000_000;
   }
 }

@@ -10,21 +10,21 @@ import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import io.floe.api.jobs.Jobs;
+import io.floe.api.jobs.Pace;
 import io.floe.cli.process.FatalErrors;
 import io.floe.http.diagnostics.LogLevel;
 import io.floe.http.diagnostics.LogLine;
-import io.floe.model.ScheduledTasks;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -115,11 +115,8 @@ public final class NodeLogging {
     FatalErrors.install(
         (thread, thrown) -> logging.write(logging.uncaught(thread, thrown)),
         (thread, thrown) -> logging.limit(logging.uncaught(thread, thrown)));
-    var _ =
-        Executors.newSingleThreadScheduledExecutor(
-                Thread.ofPlatform().daemon().name("floe-logging").factory())
-            .scheduleWithFixedDelay(
-                ScheduledTasks.reportingFailures(logging::tick), 1, 1, TimeUnit.SECONDS);
+    new Jobs(Thread.ofVirtual().factory())
+        .repeat("logging", Pace.every(Duration.ofSeconds(1)).delayed(), logging::tick);
     return logging;
   }
 

@@ -1,6 +1,7 @@
 package io.floe.consensus.compaction;
 
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.model.Backoff;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.PartitionRecord;
@@ -8,6 +9,7 @@ import io.floe.model.metadata.PendingRewrite;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.WriterId;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,8 +31,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Units: nanoseconds of a monotonic clock. Thread-safety: none.
 public final class CompactionSchedule {
-  static final long BACKOFF_MIN_NANOS = 1_000_000_000L;
-  static final long BACKOFF_MAX_NANOS = 600_000_000_000L;
+  private static final Backoff RETRY = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(10));
 
   /// A former leader cancels its rewrite as soon as it learns of the change. After this it has
   /// stalled.
@@ -250,15 +251,14 @@ public final class CompactionSchedule {
       entry.failure = null;
       entry.requests.passEnded(true, nowNanos);
     } else {
-      long backoff =
-          Math.min(BACKOFF_MAX_NANOS, BACKOFF_MIN_NANOS << Math.min(entry.failures++, 20));
+      long backoff = RETRY.pauseNanos(++entry.failures);
       if (result.kind() == PassResult.Kind.FAILED || entry.failures >= INTERRUPTIONS_MAX) {
         entry.failure = problem(entry.failure, result.cause(), nowNanos);
         entry.requests.passEnded(false, nowNanos);
         // A long pass that keeps failing takes at most half of the node's time.
         backoff = Math.max(backoff, nowNanos - beganNanos);
       } else {
-        backoff = BACKOFF_MIN_NANOS;
+        backoff = RETRY.min().toNanos();
       }
       entry.retryNanos = nowNanos + (waiting.contains(id) ? 0 : backoff);
     }

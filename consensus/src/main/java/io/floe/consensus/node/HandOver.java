@@ -20,6 +20,8 @@ public final class HandOver {
     /// Asks the partition's writer for a move, and repeats that while the segment is open.
     void roll(StopPlan.Move move);
 
+    /// Ends the handover.
+    ///
     /// @param requested the partitions for which a move was requested
     /// @param left those that another node could still take
     void ended(int requested, int left);

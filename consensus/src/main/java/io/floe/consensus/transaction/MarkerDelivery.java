@@ -1,7 +1,9 @@
 package io.floe.consensus.transaction;
 
+import io.floe.model.Backoff;
 import io.floe.model.PartitionId;
 import io.floe.model.transaction.Marker;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -9,15 +11,14 @@ import java.util.Set;
 /// The markers of one decided transaction. Each is sent until it is committed or its topic is
 /// deleted.
 final class MarkerDelivery {
-  private static final long BACKOFF_MILLIS_MIN = 20;
-  private static final long BACKOFF_MILLIS_MAX = 500;
+  private static final Backoff RETRY = new Backoff(Duration.ofMillis(20), Duration.ofMillis(500));
 
   /// A marker without an answer is sent again after this time.
   private static final long ANSWER_TIMEOUT_MILLIS = 5_000;
 
   private static final class Attempt {
     long dueMillis;
-    long backoffMillis = BACKOFF_MILLIS_MIN;
+    int failures;
 
     Attempt(long dueMillis) {
       this.dueMillis = dueMillis;
@@ -61,8 +62,7 @@ final class MarkerDelivery {
     if (answer.isCommitted()) {
       pending.remove(answer.partition());
     } else {
-      attempt.dueMillis = nowMillis + attempt.backoffMillis;
-      attempt.backoffMillis = Math.min(2 * attempt.backoffMillis, BACKOFF_MILLIS_MAX);
+      attempt.dueMillis = nowMillis + RETRY.pauseMillis(++attempt.failures);
     }
   }
 

@@ -10,6 +10,9 @@ import java.util.concurrent.TimeUnit;
 /// The client avoids the JVM's common pool, because an application that blocks that pool would stop
 /// a group member's heartbeats.
 final class ClientThreads {
+  /// The pause before a failed request is repeated, as Kafka's default `retry.backoff.ms`.
+  static final Duration RETRY_BACKOFF = Duration.ofMillis(100);
+
   private static final ThreadFactory FACTORY = factory();
 
   private ClientThreads() {}

@@ -170,7 +170,7 @@ final class CommitQueue {
     }
     membership.execute(effects);
     if (isRetried) {
-      ClientThreads.runAfter(GroupRequests.RETRY_BACKOFF, this::sendNext);
+      ClientThreads.runAfter(ClientThreads.RETRY_BACKOFF, this::sendNext);
       return;
     }
     if (refusal == null) {

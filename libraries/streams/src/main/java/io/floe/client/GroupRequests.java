@@ -2,13 +2,10 @@ package io.floe.client;
 
 import io.floe.api.group.GroupError;
 import io.floe.api.group.GroupException;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// How heartbeats, offset lookups and commits treat a failed request.
 final class GroupRequests {
-  static final Duration RETRY_BACKOFF = Duration.ofMillis(100);
-
   private GroupRequests() {}
 
   /// The coordinator's refusal. A refusal for security is not retried, and any other failure counts

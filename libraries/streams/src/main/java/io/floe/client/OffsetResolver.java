@@ -157,7 +157,7 @@ final class OffsetResolver {
 
   private void retry(List<OwnedPartition> partitions) {
     ClientThreads.runAfter(
-        GroupRequests.RETRY_BACKOFF,
+        ClientThreads.RETRY_BACKOFF,
         () -> {
           List<OwnedPartition> left =
               partitions.stream().filter(OwnedPartition::isReadable).toList();

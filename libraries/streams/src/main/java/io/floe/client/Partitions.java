@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: none; belongs to one stage.
 final class Partitions {
-  private static final Duration RETRY_BACKOFF = Duration.ofMillis(100);
 
   private static final class Topic {
     final String name;
@@ -129,7 +128,7 @@ final class Partitions {
                   && refusal.error().isRetriable()
                   && System.nanoTime() - deadlineNanos < 0) {
                 CompletableFuture<OffsetQuery> again = new CompletableFuture<>();
-                ClientThreads.runAfter(RETRY_BACKOFF, () -> again.complete(query));
+                ClientThreads.runAfter(ClientThreads.RETRY_BACKOFF, () -> again.complete(query));
                 return again.thenCompose(same -> committed(same, deadlineNanos));
               }
               return CompletableFuture.failedStage(failure);

@@ -34,7 +34,6 @@ import org.slf4j.LoggerFactory;
 /// Thread-safety: any thread; nothing blocks.
 final class RemoteCluster implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteCluster.class);
-  private static final Duration RETRY_BACKOFF = Duration.ofMillis(100);
 
   /// How long calls may be misrouted before a feed is added; longer than a typical writer failover.
   private static final long MISROUTED_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
@@ -178,7 +177,7 @@ final class RemoteCluster implements AutoCloseable {
         if (refused != null) {
           awaitDemand(refused);
         }
-        Thread.sleep(RETRY_BACKOFF.toMillis());
+        Thread.sleep(ClientThreads.RETRY_BACKOFF.toMillis());
       } catch (InterruptedException e) {
         return;
       }

@@ -19,6 +19,8 @@ public final class Job implements AutoCloseable {
   /// One round of the work. It may block, but must end soon after its owner has stopped.
   @FunctionalInterface
   public interface Step {
+    /// Runs the round.
+    ///
     /// @throws Exception checked if the environment failed, and its message is then the problem;
     ///   unchecked for a bug
     void run() throws Exception;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// them.
 ///
 /// Thread-safety: immutable. Errors: [MalformedBytes] when reading.
-public final class Format<T> {
+public final class Format<T extends @Nullable Object> {
   private final Class<?> type;
   private final int bytesMin;
   private final BiConsumer<ByteWriter, T> writer;
@@ -47,7 +47,7 @@ public final class Format<T> {
   /// An irregular layout, written by hand.
   ///
   /// @param bytesMin the size of the smallest value, which bounds a hostile count of values
-  public static <T> Format<T> of(
+  public static <T extends @Nullable Object> Format<T> of(
       Class<? super T> type,
       int bytesMin,
       BiConsumer<ByteWriter, T> writer,
@@ -56,7 +56,8 @@ public final class Format<T> {
   }
 
   /// The same bytes for another type.
-  public <U> Format<U> as(Class<? super U> other, Function<T, U> from, Function<U, T> to) {
+  public <U extends @Nullable Object> Format<U> as(
+      Class<? super U> other, Function<T, U> from, Function<U, T> to) {
     return new Format<>(
         other, bytesMin, (out, value) -> write(out, to.apply(value)), in -> from.apply(read(in)));
   }

@@ -62,7 +62,7 @@ final class SchemaCodec {
 
   /// 0 inherited, 1 false, 2 true.
   private static final Format<@Nullable Boolean> OPTION =
-      U8.as(Boolean.class, SchemaCodec::option, SchemaCodec::codeOf);
+      U8.<@Nullable Boolean>as(Boolean.class, SchemaCodec::option, SchemaCodec::codeOf);
 
   private static final Format<RegistrySettings> SETTINGS =
       record(RegistrySettings.class, COMPATIBILITY, OPTION, implied(null), MODE);

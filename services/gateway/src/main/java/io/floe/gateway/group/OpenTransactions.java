@@ -3,6 +3,7 @@ package io.floe.gateway.group;
 import io.floe.api.transaction.TransactionException;
 import io.floe.api.transaction.TransactionalWrite;
 import io.floe.api.transaction.Verifier;
+import io.floe.model.Backoff;
 import io.floe.model.PartitionId;
 import io.floe.model.group.OffsetsGate;
 import io.floe.model.group.OffsetsGate.Question;
@@ -10,6 +11,7 @@ import io.floe.model.transaction.Marker;
 import io.floe.model.transaction.ProducerIdentity;
 import io.floe.model.transaction.Resolution;
 import io.floe.model.transaction.TransactionError;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -38,7 +40,8 @@ final class OpenTransactions {
   /// usually takes milliseconds, and a client would back off for a hundred.
   private static final long VERIFY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private static final long VERIFY_PAUSE_MILLIS_MAX = 50;
+  private static final Backoff VERIFY_RETRY =
+      new Backoff(Duration.ofMillis(1), Duration.ofMillis(50));
 
   /// What the shell needs of its node.
   interface Node {
@@ -97,7 +100,7 @@ final class OpenTransactions {
   }
 
   private CompletableFuture<VerificationGuard> verify(
-      TransactionalWrite write, ProducerIdentity producer, long deadlineNanos, long pauseMillis) {
+      TransactionalWrite write, ProducerIdentity producer, long deadlineNanos, int attempt) {
     Question question;
     synchronized (this) {
       question = gate.question(producer.id());
@@ -115,12 +118,11 @@ final class OpenTransactions {
                   || node.nanoTime() - deadlineNanos > 0) {
                 return CompletableFuture.failedFuture(failure);
               }
-              long nextMillis = Math.min(2 * pauseMillis, VERIFY_PAUSE_MILLIS_MAX);
-              return pause(pauseMillis)
+              return pause(VERIFY_RETRY.pauseMillis(attempt))
                   .thenCompose(
                       isOpen ->
                           isOpen
-                              ? verify(write, producer, deadlineNanos, nextMillis)
+                              ? verify(write, producer, deadlineNanos, attempt + 1)
                               : CompletableFuture.failedFuture(failure));
             });
   }

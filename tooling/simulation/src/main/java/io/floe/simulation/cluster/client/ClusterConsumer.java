@@ -67,7 +67,7 @@ public final class ClusterConsumer {
     switch (answer) {
       case ReadAnswer.Batches read -> {
         for (StoredBatch batch : read.batches()) {
-          history.clients.read(read.segment(), batch, false);
+          history.clients.read(read.segment(), batch);
           if (batch.baseOffset() <= position) {
             position = Math.max(position, batch.endOffset());
           }

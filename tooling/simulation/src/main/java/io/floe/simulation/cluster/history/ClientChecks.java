@@ -125,7 +125,7 @@ public final class ClientChecks {
     return owner;
   }
 
-  public void read(SegmentDescription segment, StoredBatch batch, boolean isBad) {
+  public void read(SegmentDescription segment, StoredBatch batch) {
     reads++;
     if (batch.baseOffset() < history.of(segment.partition()).startOffset) {
       return;
@@ -149,7 +149,6 @@ public final class ClientChecks {
         batch.endOffset(),
         segment.id(),
         limit);
-    ClusterHistory.check(!isBad, "I9 ReadStable", "batch at %s is torn", batch.baseOffset());
     PartitionHistory partition = history.of(segment.partition());
     partition.log.checkThere("I9 ReadStable", batch.baseOffset(), batch.content());
     Long before = partition.readContents.put(batch.baseOffset(), batch.content());
