@@ -16,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -46,7 +45,7 @@ final class TransportAgent implements Agent, Inbound.Receiver {
 
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
   private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-  private static final Backoff RESTART = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
+  private static final Backoff RESTART = Backoff.ofMillis(100, 5_000);
   private static final long RESTART_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
   private static final int RESTARTS_PER_MINUTE_MAX = 10;
   private static final long FAREWELL_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);

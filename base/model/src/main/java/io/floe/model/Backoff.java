@@ -14,6 +14,10 @@ public record Backoff(Duration min, Duration max) {
     }
   }
 
+  public static Backoff ofMillis(long min, long max) {
+    return new Backoff(Duration.ofMillis(min), Duration.ofMillis(max));
+  }
+
   public static Backoff constant(Duration pause) {
     return new Backoff(pause, pause);
   }

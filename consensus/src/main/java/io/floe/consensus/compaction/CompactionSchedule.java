@@ -9,7 +9,6 @@ import io.floe.model.metadata.PendingRewrite;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.WriterId;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Units: nanoseconds of a monotonic clock. Thread-safety: none.
 public final class CompactionSchedule {
-  private static final Backoff RETRY = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(10));
+  private static final Backoff RETRY = Backoff.ofMillis(1_000, 600_000);
 
   /// A former leader cancels its rewrite as soon as it learns of the change. After this it has
   /// stalled.
@@ -258,7 +257,7 @@ public final class CompactionSchedule {
         // A long pass that keeps failing takes at most half of the node's time.
         backoff = Math.max(backoff, nowNanos - beganNanos);
       } else {
-        backoff = RETRY.min().toNanos();
+        backoff = RETRY.pauseNanos(1);
       }
       entry.retryNanos = nowNanos + (waiting.contains(id) ? 0 : backoff);
     }

@@ -3,7 +3,6 @@ package io.floe.consensus.transaction;
 import io.floe.model.Backoff;
 import io.floe.model.PartitionId;
 import io.floe.model.transaction.Marker;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -11,7 +10,7 @@ import java.util.Set;
 /// The markers of one decided transaction. Each is sent until it is committed or its topic is
 /// deleted.
 final class MarkerDelivery {
-  private static final Backoff RETRY = new Backoff(Duration.ofMillis(20), Duration.ofMillis(500));
+  private static final Backoff RETRY = Backoff.ofMillis(20, 500);
 
   /// A marker without an answer is sent again after this time.
   private static final long ANSWER_TIMEOUT_MILLIS = 5_000;

@@ -27,6 +27,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -50,6 +52,7 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.group.GroupCoordinatorService;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.common.TransactionVersion;
 import org.apache.kafka.server.util.timer.SystemTimer;
 import org.apache.kafka.server.util.timer.SystemTimerReaper;
@@ -245,6 +248,14 @@ public final class ConsumerGroups implements AutoCloseable {
   /// and *not coordinator* for groups of other nodes.
   public GroupCoordinator service() {
     return service;
+  }
+
+  /// Sets the start offsets of a share group. Kafka's coordinator follows the metadata on another
+  /// thread, and would refuse a topic that has just been created, so it catches up first.
+  public CompletableFuture<AlterShareGroupOffsetsResponseData> alterShareOffsets(
+      AuthorizableRequestContext context, AlterShareGroupOffsetsRequestData request) {
+    return CompletableFuture.runAsync(this::follow, task -> thread.run(task, 0))
+        .thenCompose(_ -> service.alterShareGroupOffsets(context, request.groupId(), request));
   }
 
   public TransactionalOffsets transactional() {

@@ -11,7 +11,6 @@ import io.floe.model.transaction.Marker;
 import io.floe.model.transaction.ProducerIdentity;
 import io.floe.model.transaction.Resolution;
 import io.floe.model.transaction.TransactionError;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -40,8 +39,7 @@ final class OpenTransactions {
   /// usually takes milliseconds, and a client would back off for a hundred.
   private static final long VERIFY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private static final Backoff VERIFY_RETRY =
-      new Backoff(Duration.ofMillis(1), Duration.ofMillis(50));
+  private static final Backoff VERIFY_RETRY = Backoff.ofMillis(1, 50);
 
   /// What the shell needs of its node.
   interface Node {

@@ -92,12 +92,8 @@ final class ShareRpc {
           AlterShareGroupOffsetsRequestData::new,
           AlterShareGroupOffsetsResponseData::new,
           (groups, asked) ->
-              groups
-                  .service()
-                  .alterShareGroupOffsets(
-                      GroupRpc.context(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, (short) 0),
-                      asked.groupId(),
-                      asked));
+              groups.alterShareOffsets(
+                  GroupRpc.context(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, (short) 0), asked));
 
   static final List<Kind<?>> ALL =
       List.of(HEARTBEAT, INITIALIZE, READ, WRITE, DELETE, SUMMARIZE, RESET);

@@ -29,7 +29,7 @@ final class WriterRoute implements LeaderRequest.Blocking<Supplier<WriterRequest
   /// After so long a node that does not answer is asked again, or its successor.
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(11);
 
-  private static final Backoff PAUSES = new Backoff(Duration.ofMillis(5), Duration.ofMillis(200));
+  private static final Backoff PAUSES = Backoff.ofMillis(5, 200);
   private static final LeaderRetry REPEATABLE = new LeaderRetry(PAUSES, true);
   private static final LeaderRetry AT_MOST_ONCE = new LeaderRetry(PAUSES, false);
 

@@ -245,6 +245,17 @@ final class ShareConsumersTest {
   }
 
   @Test
+  void theOffsetsOfATopicThatHasJustBeenCreatedCanBeSet() throws Exception {
+    node.log.create("earlier", 1);
+    admin.alterShareGroupOffsets("new", Map.of(new TopicPartition("earlier", 0), 0L)).all().get();
+    node.log.withoutListeners(() -> node.log.create("fresh", 1));
+
+    admin.alterShareGroupOffsets("new", Map.of(new TopicPartition("fresh", 0), 0L)).all().get();
+
+    assertThat(position("new", "fresh").startOffset()).isZero();
+  }
+
+  @Test
   void aWorkerOutlastsATimeInWhichItsTopicCannotBeAQueue() throws Exception {
     node.log.create("changed", 1);
     node.log.memory("changed", 0).fill(1, 1);

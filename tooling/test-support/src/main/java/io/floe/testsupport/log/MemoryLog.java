@@ -512,4 +512,15 @@ public class MemoryLog implements LogService, Log, AutoCloseable {
     thread.shutdownNow();
     var _ = jobs.close(Duration.ofMillis(500));
   }
+
+  /// Changes the metadata, and leaves its listeners behind until the next change.
+  public void withoutListeners(Runnable change) {
+    List<Runnable> all = List.copyOf(listeners);
+    listeners.clear();
+    try {
+      change.run();
+    } finally {
+      listeners.addAll(all);
+    }
+  }
 }

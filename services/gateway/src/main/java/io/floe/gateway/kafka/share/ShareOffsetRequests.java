@@ -197,8 +197,7 @@ public final class ShareOffsetRequests {
     }
     call.answerWhen(
         groups
-            .service()
-            .alterShareGroupOffsets(call.context(), request.groupId(), permitted)
+            .alterShareOffsets(call.context(), permitted)
             .thenApply(
                 data -> {
                   audit(
