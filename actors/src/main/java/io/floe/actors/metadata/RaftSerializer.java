@@ -1,6 +1,5 @@
 package io.floe.actors.metadata;
 
-
 import io.floe.consensus.raft.core.RaftCodec;
 import java.io.NotSerializableException;
 import org.apache.pekko.serialization.SerializerWithStringManifest;

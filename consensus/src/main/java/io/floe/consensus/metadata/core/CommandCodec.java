@@ -95,7 +95,6 @@ import io.floe.consensus.metadata.core.MetadataCommand.UnregisterNode;
 import io.floe.model.bytes.ByteReader;
 import io.floe.model.bytes.ByteWriter;
 import io.floe.model.bytes.Format;
-import io.floe.model.bytes.MalformedBytes;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.mirror.MirrorChange;
 import io.floe.model.schema.SchemaChange;

@@ -79,7 +79,6 @@ import io.floe.consensus.metadata.core.MetadataEvent.Trimmed;
 import io.floe.consensus.metadata.core.MetadataEvent.UserDeleted;
 import io.floe.consensus.metadata.core.MetadataEvent.UserSet;
 import io.floe.model.bytes.Format;
-import io.floe.model.bytes.MalformedBytes;
 import io.floe.model.metadata.SegmentRecord;
 import java.util.List;
 

@@ -1,6 +1,5 @@
 package io.floe.simulation.mirror;
 
-
 /// The bugs that the simulation can plant, and must catch.
 public enum MirrorBug {
   NONE,
