@@ -3,6 +3,7 @@ package io.floe.bench.node;
 import static io.floe.bench.node.FailoverCluster.NODES;
 import static io.floe.bench.node.FailoverTopic.LIMIT;
 
+import io.floe.adminclient.ClusterConnection;
 import io.floe.bench.BenchContext;
 import io.floe.bench.BenchException;
 import io.floe.bench.OtherLoad;
@@ -30,6 +31,11 @@ public final class FailoverBenchmark {
   private static final int WARM_UP_SECONDS = 15;
   private static final int STEADY_SECONDS = 3;
   private static final int SATURATION_SECONDS = 1800;
+  private static final int RECORDS_PER_SECOND = 1_000;
+  private static final int RECORDS_PER_SECOND_IN_TURN = 2_000;
+  private static final Duration BETWEEN_KILLS = Duration.ofSeconds(25);
+  private static final double RETURN_WAIT_MAX = 0.5;
+  private static final double REPAIRS_MIN = 200;
 
   private static final String WAIT = "longest wait, s";
   private static final String STEADY_WAIT = "longest wait before the fault, s";
@@ -37,12 +43,17 @@ public final class FailoverBenchmark {
   private static final String NEW_PRODUCER = "until a new producer has written everywhere, s";
   private static final String STOP_WAIT = "longest wait while a node stops, s";
   private static final String START_WAIT = "longest wait while a node starts, s";
+  private static final String KILL_WAIT = "longest wait after each kill, s";
+  private static final String RETURN_WAIT = "longest wait while a node returns, s";
+  private static final String REPAIRS = "segments repaired a second";
   private static final String FAILOVERS = "segments sealed after a failure";
 
   /// What happens to the cluster.
   enum Scenario {
-    CRASH("SIGKILL", 12, WAIT, 1),
-    WIDE("SIGKILL", 1000, WAIT, 2.5),
+    CRASH("SIGKILL", 12, WAIT, 0.7),
+    WIDE("SIGKILL", 1000, WAIT, 1.5),
+    TURNS("SIGKILL of each node in turn", 12, WAIT, 1),
+    WIDE_TURNS("SIGKILL of each node in turn", 1000, WAIT, 2.5),
     SILENCE("silent loss of a node", 12, NEW_PRODUCER, 2.5),
     RESTART("rolling restart", 12, WAIT, 0.5),
     SATURATION("saturated cores and no fault", 12, FAILOVERS, 0),
@@ -60,9 +71,13 @@ public final class FailoverBenchmark {
       this.target = target;
     }
 
+    private int recordsPerSecond() {
+      return this == TURNS || this == WIDE_TURNS ? RECORDS_PER_SECOND_IN_TURN : RECORDS_PER_SECOND;
+    }
+
     @Override
     public String toString() {
-      return name().toLowerCase(Locale.ROOT);
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 
@@ -74,8 +89,8 @@ public final class FailoverBenchmark {
         paramLabel = "NAME",
         defaultValue = "crash,wide,silence,restart,kafka",
         description = {
-          "crash (SIGKILL, 12 partitions), wide (1,000 partitions), silence (SIGSTOP), restart,"
-              + " kafka (crash on Kafka 4.4), or saturation (no fault; one run of --seconds, 30"
+          "crash (SIGKILL, 12 partitions), wide (1,000 partitions), turns and wide-turns (the same for each node in turn),"
+              + " silence (SIGSTOP), restart, kafka (crash on Kafka 4.4), or saturation (no fault; one run of --seconds, 30"
               + " minutes by default).",
           "Default: ${DEFAULT-VALUE}."
         })
@@ -126,6 +141,7 @@ public final class FailoverBenchmark {
       for (Scenario scenario : scenarios) {
         switch (scenario) {
           case CRASH, WIDE, KAFKA -> rounds(scenario, floe, this::crash);
+          case TURNS, WIDE_TURNS -> rounds(scenario, floe, this::killInTurn);
           case SILENCE -> rounds(scenario, floe, round -> silence(round, nodes));
           case RESTART -> rounds(scenario, floe, round -> restart(round, nodes));
           case SATURATION -> saturate(floe);
@@ -133,6 +149,12 @@ public final class FailoverBenchmark {
         limits.add(
             Limit.alwaysAtMost(
                 log.get(scenario.title, floe.name(), scenario.quantity), scenario.target));
+        if (scenario == Scenario.WIDE_TURNS) {
+          limits.add(
+              Limit.alwaysAtMost(
+                  log.get(scenario.title, floe.name(), RETURN_WAIT), RETURN_WAIT_MAX));
+          limits.add(Limit.atLeast(log.get(scenario.title, floe.name(), REPAIRS), REPAIRS_MIN));
+        }
       }
     }
   }
@@ -154,20 +176,21 @@ public final class FailoverBenchmark {
     topic.create(cluster.bootstrap(), Map.of());
     var _ = topic.awaitInSync(cluster.address(1));
     int seconds = context.options().isQuick() ? 0 : WARM_UP_SECONDS;
-    steadyProducer(cluster, topic, seconds).close();
+    steadyProducer(cluster, topic, RECORDS_PER_SECOND, seconds).close();
     topic.delete(cluster.bootstrap());
   }
 
   /// A producer that has written to every partition, and has then been under load for a time.
   private static TimedProducer steadyProducer(
-      FailoverCluster cluster, FailoverTopic topic, int seconds) throws InterruptedException {
+      FailoverCluster cluster, FailoverTopic topic, int recordsPerSecond, int seconds)
+      throws InterruptedException {
     TimedProducer producer =
         new TimedProducer(cluster.bootstrap(), topic.name(), topic.partitions());
     try {
       producer.sendToEach(topic.all(), System.nanoTime());
       producer.awaitAcknowledged(LIMIT);
       var _ = producer.takeLongestSeconds(topic.all());
-      producer.startLoad();
+      producer.startLoad(recordsPerSecond);
       Thread.sleep(Duration.ofSeconds(seconds));
       producer.awaitAcknowledged(LIMIT);
       return producer;
@@ -205,14 +228,12 @@ public final class FailoverBenchmark {
       int steadySeconds = context.options().seconds(STEADY_SECONDS);
       int victim;
       boolean isDead;
-      try (TimedProducer producer = steadyProducer(cluster, topic, steadySeconds)) {
+      try (TimedProducer producer =
+          steadyProducer(cluster, topic, scenario.recordsPerSecond(), steadySeconds)) {
         int metadataLeader = cluster.metadataLeader();
         victim =
             victim(i % 2 == 0 ? metadataLeader : FailoverCluster.next(metadataLeader), leaders);
-        List<Integer> led =
-            topic.all().stream()
-                .filter(each -> Integer.valueOf(victim).equals(leaders.get(each)))
-                .toList();
+        List<Integer> led = ledBy(victim, leaders);
         context
             .progress()
             .step(
@@ -229,6 +250,10 @@ public final class FailoverBenchmark {
         dead.put(cluster.name(), victim);
       }
     }
+  }
+
+  private static List<Integer> ledBy(int node, Map<Integer, Integer> leaders) {
+    return leaders.keySet().stream().filter(each -> leaders.get(each) == node).toList();
   }
 
   /// A node that has just been restarted may lead no partition. The next one then takes its place.
@@ -250,6 +275,45 @@ public final class FailoverBenchmark {
     round.producer().sendToEach(round.led(), beganNanos);
     recordWaits(round);
     return true;
+  }
+
+  /// Kills each node soon after the previous one has returned, while that one may still be under
+  /// repair. The last one gets the time to be repaired and to take its leaders back.
+  private boolean killInTurn(Round round) throws IOException, InterruptedException {
+    FailoverCluster cluster = round.cluster();
+    double longest = 0;
+    int node = round.victim();
+    for (int i = 0; i < NODES.size(); i++, node = FailoverCluster.next(node)) {
+      String survivor = cluster.address(FailoverCluster.next(node));
+      List<Integer> led = ledBy(node, round.topic().leaders(survivor));
+      long beganNanos = System.nanoTime();
+      cluster.kill(node);
+      round.producer().sendToEach(led, beganNanos);
+      longest = Math.max(longest, recordWait(round, KILL_WAIT));
+      if (i < NODES.size() - 1) {
+        cluster.start(node);
+        Thread.sleep(context.options().isQuick() ? Duration.ZERO : BETWEEN_KILLS);
+      } else {
+        returnFully(round, node, survivor);
+      }
+      var _ = recordWait(round, RETURN_WAIT);
+    }
+    add(round, WAIT, longest);
+    return false;
+  }
+
+  private void returnFully(Round round, int node, String survivor)
+      throws IOException, InterruptedException {
+    round.cluster().start(node);
+    long beganNanos = System.nanoTime();
+    try (ClusterConnection connection = ClusterConnection.connect(survivor)) {
+      ReturnedNode returned = new ReturnedNode(connection, round.topic(), node);
+      long segments = returned.incompleteSegments();
+      returned.awaitRepaired();
+      add(round, "segments to repair", (double) segments);
+      add(round, REPAIRS, segments * 1e9 / (double) (System.nanoTime() - beganNanos));
+      returned.awaitLeading(survivor);
+    }
   }
 
   /// A stopped process closes no connection and sends nothing, like a host without power. A
@@ -319,7 +383,7 @@ public final class FailoverBenchmark {
     FailoverTopic topic = new FailoverTopic("saturation", Scenario.SATURATION.partitions);
     topic.create(floe.bootstrap(), Saturation.TOPIC_CONFIGS);
     var _ = topic.awaitInSync(floe.address(1));
-    try (TimedProducer producer = steadyProducer(floe, topic, 0)) {
+    try (TimedProducer producer = steadyProducer(floe, topic, RECORDS_PER_SECOND, 0)) {
       Saturation.Result result =
           Saturation.run(floe.nodes(), topic.name(), Duration.ofSeconds(seconds));
       producer.awaitAcknowledged(LIMIT);
@@ -343,8 +407,8 @@ public final class FailoverBenchmark {
         context.machine(),
         Map.of(
             "load",
-            "Kafka's Java producer with its defaults, %d records/s of 1 KiB, 3 replicas"
-                .formatted(TimedProducer.RECORDS_PER_SECOND),
+            "Kafka's Java producer with its defaults, %d records/s of 1 KiB (%d for kills in turn), 3 replicas"
+                .formatted(RECORDS_PER_SECOND, RECORDS_PER_SECOND_IN_TURN),
             "wait",
             "from the time a record is due to its acknowledgement; after a SIGKILL, each partition"
                 + " of the node also gets a record that is due at the signal",

@@ -54,6 +54,11 @@ record FailoverTopic(String name, int partitions) {
     return await(node, each -> each.isrNodes().size() == REPLICAS);
   }
 
+  /// Waits until `node` shows a leader for every partition, and returns them by partition.
+  Map<Integer, Integer> leaders(String node) throws IOException, InterruptedException {
+    return await(node, _ -> true);
+  }
+
   /// Waits until `node` shows a leader other than `lost` for every partition.
   void awaitLeadersWithout(String node, int lost) throws IOException, InterruptedException {
     var _ = await(node, each -> each.leaderId() != lost);

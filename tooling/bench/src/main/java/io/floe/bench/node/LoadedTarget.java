@@ -5,6 +5,7 @@ import io.floe.adminclient.LoadGenerator;
 import io.floe.adminclient.LoadResult;
 import io.floe.adminclient.ProduceLoad;
 import io.floe.adminclient.RemoteException;
+import io.floe.bench.disk.FreeSpace;
 import io.floe.bench.disk.PageCache;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /// A [Target] under the load generator, with a topic for each workload.
@@ -22,8 +24,8 @@ final class LoadedTarget implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final int FETCH_BYTES = 1 << 20;
 
-  /// For a server to delete a topic's files.
-  private static final Duration DELETION = Duration.ofMillis(500);
+  /// The size of the topic that the deletion workload deletes: 2 GB on each node.
+  private static final long DELETED_RECORDS = 2_000_000;
 
   private final Target target;
   private final Path disk;
@@ -70,6 +72,29 @@ final class LoadedTarget implements AutoCloseable {
     }
     ProduceLoad load = workload.load.atRate(recordsPerSecond);
     return measure(() -> generator.produce(load, duration, _ -> {}));
+  }
+
+  /// Fills another topic, and deletes it as the workload begins.
+  Step produceDuringDeletion(ServerWorkload workload, Duration duration)
+      throws IOException, InterruptedException {
+    ServerWorkload bulk = ServerWorkload.BULK;
+    String deleted = create("deleted", bulk.partitions, bulk.load);
+    LoadGenerator filler = connection.loadGenerator(deleted);
+    for (long records = 0; records < DELETED_RECORDS; ) {
+      records += filler.produce(bulk.load, Duration.ofMillis(500), _ -> {}).records();
+    }
+    PageCache.writeBack(disk);
+    LoadGenerator generator = generator(workload);
+    Step step =
+        measure(
+            () -> {
+              var deletion = CompletableFuture.runAsync(() -> connection.topics().delete(deleted));
+              LoadResult result = generator.produce(workload.load, duration, _ -> {});
+              deletion.join();
+              return result;
+            });
+    FreeSpace.awaitLevel(disk);
+    return step;
   }
 
   /// Reads all that the workload's topic has.
@@ -142,7 +167,7 @@ final class LoadedTarget implements AutoCloseable {
         target.deleteTopic(each);
       }
       toDelete.clear();
-      Thread.sleep(DELETION);
+      FreeSpace.awaitLevel(disk);
       PageCache.writeBack(disk);
     }
   }

@@ -7,6 +7,7 @@ import io.floe.adminclient.ProduceLoad;
 import io.floe.adminclient.TopicDescription;
 import io.floe.bench.BenchContext;
 import io.floe.bench.BenchException;
+import io.floe.bench.disk.FreeSpace;
 import io.floe.bench.report.Report;
 import io.floe.bench.report.RoundLog;
 import io.floe.multijvm.cluster.ClusterOptions;
@@ -26,8 +27,18 @@ import picocli.CommandLine.Option;
 public final class PartitionsBenchmark {
   private static final int NODES = 3;
   private static final int SECONDS = 5;
-  private static final Duration WARM_UP_MAX = Duration.ofMinutes(2);
-  private static final Duration WARM_UP_STEP = Duration.ofSeconds(15);
+  private static final Duration WARM_UP_MAX = Duration.ofMinutes(3);
+  private static final Duration WARM_UP_STEP = Duration.ofSeconds(10);
+
+  /// The rate is level when it has risen by at most this factor in so many steps.
+  private static final double RISE_MAX = 1.05;
+
+  private static final int LEVEL_STEPS = 2;
+
+  /// Segments are flushed within a minute of their last append.
+  private static final Duration SETTLING = Duration.ofSeconds(65);
+
+  private static final Duration IDLE = Duration.ofSeconds(10);
   private static final double SETTLED_PERCENT = 10;
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final ProduceLoad LOAD = ServerWorkload.WIDE.load;
@@ -82,11 +93,14 @@ public final class PartitionsBenchmark {
           String topic = "load-" + partitions;
           LoadGenerator generator = create(connection, topic, partitions);
           if (!context.options().isQuick()) {
-            warmUp(
-                cluster, generator, partitions == counts.getFirst() ? WARM_UP_MAX : WARM_UP_STEP);
+            warmUp(title(partitions), cluster, generator);
           }
           underLoad(title(partitions), cluster, generator);
+          if (partitions == counts.getLast() && !context.options().isQuick()) {
+            idle(title(partitions), cluster);
+          }
           connection.topics().delete(topic);
+          FreeSpace.awaitLevel(cluster.directory());
         }
         // Last, because a restarted node has to compile its code again.
         for (int partitions : counts) {
@@ -121,16 +135,35 @@ public final class PartitionsBenchmark {
     return CpuTime.of(cluster.ids().stream().map(id -> cluster.node(id).pid()).toList());
   }
 
-  private void warmUp(TestCluster cluster, LoadGenerator generator, Duration limit)
+  /// Loads the topic until the compilers are done and the rate has stopped rising.
+  private void warmUp(String title, TestCluster cluster, LoadGenerator generator)
       throws IOException {
     long beganNanos = System.nanoTime();
-    double percent;
+    List<Double> rates = new ArrayList<>();
+    boolean isLevel;
     do {
       CpuTime before = cpuTime(cluster);
-      var _ = generator.produce(LOAD, WARM_UP_STEP, _ -> {});
-      percent = cpuTime(cluster).since(before).compilingPercent();
-      context.progress().step("warm-up: JIT at %.0f %%".formatted(percent));
-    } while (percent > SETTLED_PERCENT && System.nanoTime() - beganNanos < limit.toNanos());
+      double rate = generator.produce(LOAD, WARM_UP_STEP, _ -> {}).recordsPerSecond();
+      double percent = cpuTime(cluster).since(before).compilingPercent();
+      context.progress().step("warm-up: %.0f records/s, JIT at %.0f %%".formatted(rate, percent));
+      isLevel =
+          percent <= SETTLED_PERCENT
+              && rates.size() >= LEVEL_STEPS
+              && rate <= RISE_MAX * rates.get(rates.size() - LEVEL_STEPS);
+      rates.add(rate);
+    } while (!isLevel && System.nanoTime() - beganNanos < WARM_UP_MAX.toNanos());
+    add(title, "records/s in the first 10 s", rates.getFirst());
+    add(title, "warm-up s", (double) (System.nanoTime() - beganNanos) / 1e9);
+  }
+
+  /// The CPU time of the nodes, once write-back has ended.
+  private void idle(String title, TestCluster cluster) throws IOException, InterruptedException {
+    context.progress().step(title + ": idle");
+    Thread.sleep(SETTLING);
+    CpuTime before = cpuTime(cluster);
+    Thread.sleep(IDLE);
+    long usedNanos = cpuTime(cluster).since(before).all().toNanos();
+    add(title, "idle CPU of a node, % of a core", 100.0 * usedNanos / NODES / IDLE.toNanos());
   }
 
   private void underLoad(String title, TestCluster cluster, LoadGenerator generator)
@@ -158,7 +191,7 @@ public final class PartitionsBenchmark {
   /// to.
   private void failover(
       String title, TestCluster cluster, LoadGenerator generator, TopicDescription topic)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     context.progress().step(title + ": failover");
     Map<Integer, Long> led =
         topic.partitions().stream()
@@ -173,8 +206,11 @@ public final class PartitionsBenchmark {
     generator.produceToEveryPartition(LOAD, LIMIT);
     long beganNanos = System.nanoTime();
     cluster.kill(victim.getKey());
+    new FailoverTopic(topic.name(), topic.partitions().size())
+        .awaitLeadersWithout(cluster.kafka(1), victim.getKey());
+    add(title, "until all have leaders, s", (double) (System.nanoTime() - beganNanos) / 1e9);
     generator.produceToEveryPartition(LOAD, LIMIT);
-    add(title, "failover s", (double) (System.nanoTime() - beganNanos) / 1e9);
+    add(title, "until all have taken a batch, s", (double) (System.nanoTime() - beganNanos) / 1e9);
   }
 
   private void add(String title, String quantity, double value) {

@@ -39,6 +39,9 @@ public final class ServerBenchmark {
   private static final Duration WARM_UP_STEP = Duration.ofSeconds(2);
   private static final int WARM_UP_SECONDS = 240;
 
+  /// Steady and its like send 120 requests a second, and a p99 needs a thousand.
+  private static final int STEADY_STEPS = 4;
+
   /// Otherwise a step would overwrite the files of the previous step's topic, which is faster than
   /// filling new ones.
   private static final List<String> NO_RECYCLING = List.of("--set", "floe.store.pool-files-max=0");
@@ -57,8 +60,8 @@ public final class ServerBenchmark {
         split = ",",
         paramLabel = "WORKLOAD",
         description =
-            "Some of bulk (with the reads), small, wide, many, lone, mixed, skewed, idempotent and"
-                + " lz4, and for a cluster loss, delay and encrypted.")
+            "Some of bulk (with the reads), small, wide, many, lone, mixed, skewed, steady, spread,"
+                + " deletion, idempotent and lz4, and for a cluster loss, delay and encrypted.")
     List<ServerWorkload> only = new ArrayList<>();
 
     @Option(
@@ -214,7 +217,7 @@ public final class ServerBenchmark {
         for (ServerWorkload workload : workloads) {
           List<LoadedTarget> targets =
               workload.hasSyncedPeer() ? List.of(own, unsynced, synced) : List.of(own, unsynced);
-          highestRate(workload, inTurn(targets, round), round);
+          runRound(workload, inTurn(targets, round), round);
         }
       }
       for (int round = 0; round < context.options().rounds(); round++) {
@@ -295,7 +298,7 @@ public final class ServerBenchmark {
             percent > COLD_PERCENT ? ". It is still cold: do not quote this run" : "");
   }
 
-  private void highestRate(ServerWorkload workload, List<LoadedTarget> order, int round)
+  private void runRound(ServerWorkload workload, List<LoadedTarget> order, int round)
       throws IOException, InterruptedException {
     String title = workload.title();
     if (workload == ServerWorkload.BULK) {
@@ -309,7 +312,7 @@ public final class ServerBenchmark {
       context.progress().step("round %d: %s, %s".formatted(round + 1, title, target.name()));
       target.prepare(workload);
       links.impair(workload);
-      report.add(title, target.name(), target.produce(workload, 0, step));
+      produce(workload, target);
       links.restore(workload).ifPresent(loss -> report.add(title, target.name(), loss));
       if (workload == ServerWorkload.BULK && !target.name().equals(ServerReport.KAFKA_SYNCED)) {
         report.add(ServerReport.READ, target.name(), target.consume(workload));
@@ -320,10 +323,27 @@ public final class ServerBenchmark {
     report.log.add(title, Series.OTHERS, "CPU % of a core", others.percentSinceBegin());
   }
 
+  private void produce(ServerWorkload workload, LoadedTarget target)
+      throws IOException, InterruptedException {
+    String title = workload.title();
+    long rate = workload.load.recordsPerSecond();
+    Duration duration = rate == 0 || workload.isMixed() ? step : step.multipliedBy(STEADY_STEPS);
+    LoadedTarget.Step result = target.produce(workload, rate, duration);
+    if (workload == ServerWorkload.DELETION) {
+      report.add(title, target.name() + ServerReport.UNDISTURBED, result);
+      result = target.produceDuringDeletion(workload, duration);
+    }
+    report.add(title, target.name(), result);
+  }
+
   private void halfRate(ServerWorkload workload, List<LoadedTarget> order, int round)
       throws IOException, InterruptedException {
     String title = ServerReport.atHalfRate(workload);
-    long rate = Math.round(report.log.get(workload.title(), KAFKA, RATE).spread().median() / 2);
+    double lower =
+        Math.min(
+            report.log.get(workload.title(), ServerReport.FLOE, RATE).spread().median(),
+            report.log.get(workload.title(), KAFKA, RATE).spread().median());
+    long rate = Math.round(lower / 2);
     for (LoadedTarget target : order) {
       context.progress().step("round %d: %s, %s".formatted(round + 1, title, target.name()));
       report.add(title, target.name(), target.produce(workload, rate, step.multipliedBy(2)));

@@ -19,6 +19,7 @@ final class ServerReport {
   static final String FLOE = "Floe, synced";
   static final String KAFKA = "Kafka, not synced";
   static final String KAFKA_SYNCED = "Kafka, synced";
+  static final String UNDISTURBED = ", no deletion";
   static final String DEVICE = "device alone";
   static final String RATE = "records/s";
   static final String P50 = "p50 ms";
@@ -31,7 +32,8 @@ final class ServerReport {
   private static final String P999 = "p99.9 ms";
   private static final String CPU = "server CPU µs a record";
   private static final double BULK_CPU_MAX = 1;
-  private static final double QUIET_P99_MAX = 1.5;
+  private static final double BULK_OVER_DEVICE_MIN = 0.9;
+  private static final double DELETION_P99_MAX = 2;
   private static final double READ_MIN = 0.9;
   private static final double LONE_OVER_DEVICE_MAX = 2.5;
 
@@ -46,7 +48,7 @@ final class ServerReport {
   }
 
   static String atHalfRate(ServerWorkload workload) {
-    return workload.title() + " at half of Kafka's rate";
+    return workload.title() + " at half of the lower rate";
   }
 
   void add(String workload, String contender, LoadedTarget.Step step) {
@@ -70,10 +72,17 @@ final class ServerReport {
   List<Ratio> ratios(List<ServerWorkload> workloads, List<ServerWorkload> paced) {
     List<Ratio> ratios = new ArrayList<>();
     for (ServerWorkload workload : workloads) {
-      if (workload.isMixed()) {
-        double p99Max = nodes == 1 ? QUIET_P99_MAX : 0;
+      if (workload.hasFixedRate()) {
+        double p99Max = nodes == 1 ? workload.p99Target() : 0;
         ratios.add(ratio(workload.title(), P99, KAFKA, Direction.AT_MOST, p99Max));
-        ratios.add(ratio(workload.title(), P99, KAFKA_SYNCED, Direction.NONE, 0));
+        if (workload.hasSyncedPeer()) {
+          ratios.add(ratio(workload.title(), P99, KAFKA_SYNCED, Direction.NONE, 0));
+        }
+        if (workload == ServerWorkload.DELETION) {
+          ratios.add(
+              ratio(
+                  workload.title(), P99, FLOE + UNDISTURBED, Direction.AT_MOST, DELETION_P99_MAX));
+        }
         continue;
       }
       double target = nodes == 1 || isEthernet ? workload.target(nodes) : 0;
@@ -85,10 +94,12 @@ final class ServerReport {
       ratios.add(ratio(workload.title(), CPU, KAFKA, Direction.AT_MOST, cpuTarget));
     }
     if (workloads.contains(ServerWorkload.BULK)) {
-      ratios.add(ratio(ServerWorkload.BULK.title(), RATE, DEVICE, Direction.NONE, 0));
+      double ofDevice = nodes == 1 ? BULK_OVER_DEVICE_MIN : 0;
+      ratios.add(ratio(ServerWorkload.BULK.title(), RATE, DEVICE, Direction.AT_LEAST, ofDevice));
       double ofCluster = isEthernet ? 1 : 0;
       ratios.add(ratio(READ, RATE, KAFKA, Direction.AT_LEAST, nodes == 1 ? READ_MIN : ofCluster));
-      ratios.add(ratio(READ_AGAIN, RATE, KAFKA, Direction.AT_LEAST, nodes == 1 ? READ_MIN : 0));
+      ratios.add(
+          ratio(READ_AGAIN, RATE, KAFKA, Direction.AT_LEAST, nodes == 1 ? READ_MIN : ofCluster));
     }
     if (workloads.contains(ServerWorkload.LONE)) {
       double target = nodes == 1 ? LONE_OVER_DEVICE_MAX : 0;
@@ -116,7 +127,7 @@ final class ServerReport {
       throws IOException {
     List<List<Series>> rates = new ArrayList<>();
     workloads.stream()
-        .filter(each -> !each.isMixed())
+        .filter(each -> !each.hasFixedRate())
         .forEach(each -> rates.add(panel(each.title(), RATE)));
     if (workloads.contains(ServerWorkload.BULK)) {
       rates.addAll(List.of(panel(READ, RATE), panel(READ_AGAIN, RATE)));
@@ -133,7 +144,7 @@ final class ServerReport {
       latencies.addAll(List.of(panel(lone, P50), panel(lone, P99)));
     }
     workloads.stream()
-        .filter(ServerWorkload::isMixed)
+        .filter(ServerWorkload::hasFixedRate)
         .forEach(each -> latencies.add(panel(each.title(), P99)));
     if (!latencies.isEmpty()) {
       charts.write("latency-" + nodes, Chart.bars(cluster + ": lower is better", latencies));

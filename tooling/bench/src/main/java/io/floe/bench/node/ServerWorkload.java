@@ -7,13 +7,16 @@ import java.util.Optional;
 
 /// The produce workloads of `floe bench server`. Records have 1 KiB.
 enum ServerWorkload {
-  BULK(6, new ProduceLoad(1024, 128, 1, 2, 5), 1, 1.2),
+  BULK(6, new ProduceLoad(1024, 128, 1, 2, 5), 1, 1.3),
   SMALL(6, new ProduceLoad(1024, 1, 1, 64, 1), 1.3, 1.5),
   WIDE(600, new ProduceLoad(1024, 4, 50, 4, 5), 1, 0),
   MANY(5_000, WIDE.load, 0, 3),
   LONE(1, new ProduceLoad(1024, 1, 1, 1, 1), 0, 0),
   MIXED(1, new ProduceLoad(1024, 1, 1, 1, 5).atRate(500), 0, 0),
   SKEWED(1, MIXED.load, 0, 0),
+  STEADY(100, WIDE.load.atRate(24_000), 0, 0),
+  SPREAD(1_000, STEADY.load, 0, 0),
+  DELETION(100, STEADY.load, 0, 0),
   IDEMPOTENT(6, BULK.load.withBatches(Compression.NONE, true), 0, 0),
   LZ4(6, BULK.load.withBatches(Compression.LZ4, true), 0, 0),
   LOSS(6, BULK.load, 0, 0),
@@ -64,15 +67,30 @@ enum ServerWorkload {
 
   /// Whether it runs without being named in `--only`.
   boolean isDefault(int nodes) {
-    return this != MANY && (nodes == 1 ? !needsCluster() : this != WIDE && !isMixed());
+    return this != MANY && (nodes == 1 ? !needsCluster() : this != WIDE && !hasFixedRate());
   }
 
   /// Whether Kafka also runs it with a sync for every request.
   boolean hasSyncedPeer() {
-    return this != MANY && !needsCluster();
+    return this != MANY && !needsCluster() && (isMixed() || !hasFixedRate());
   }
 
-  /// Whether it is a quiet topic beside a [MixedLoad], and only its latency counts.
+  /// Whether only its latency counts.
+  boolean hasFixedRate() {
+    return load.recordsPerSecond() > 0;
+  }
+
+  /// The most that Floe's p99 may be on one node, divided by Kafka's; 0 if there is no target.
+  double p99Target() {
+    return switch (this) {
+      case MIXED, SKEWED -> 1.5;
+      case STEADY -> 1.3;
+      case SPREAD -> 1.2;
+      default -> 0;
+    };
+  }
+
+  /// Whether it is a quiet topic beside a [MixedLoad].
   boolean isMixed() {
     return this == MIXED || this == SKEWED;
   }

@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: one thread.
 final class TimedProducer implements AutoCloseable {
-  static final int RECORDS_PER_SECOND = 1000;
   private static final int RECORD_BYTES = 1024;
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
 
@@ -47,16 +46,16 @@ final class TimedProducer implements AutoCloseable {
             new ByteArraySerializer());
   }
 
-  /// Sends [#RECORDS_PER_SECOND] to the partitions in turn, until the producer is closed.
-  void startLoad() {
-    Thread.ofPlatform().daemon().name("load").start(this::load);
+  /// Sends records to the partitions in turn, until the producer is closed.
+  void startLoad(int recordsPerSecond) {
+    Thread.ofPlatform().daemon().name("load").start(() -> load(recordsPerSecond));
   }
 
-  private void load() {
+  private void load(int recordsPerSecond) {
     long beganNanos = System.nanoTime();
     try {
       for (long i = 0; !isClosed; i++) {
-        long dueNanos = beganNanos + i * (TimeUnit.SECONDS.toNanos(1) / RECORDS_PER_SECOND);
+        long dueNanos = beganNanos + i * (TimeUnit.SECONDS.toNanos(1) / recordsPerSecond);
         LockSupport.parkNanos(dueNanos - System.nanoTime());
         send((int) (i % longestNanos.length()), dueNanos);
       }

@@ -42,11 +42,12 @@ final class ServerReportTest {
   void clusterOnEthernetHasTargetsForRatesAndCpu() {
     assertThat(targets(3, true))
         .containsExactly(
-            "bulk, records/s: 1.2 met",
+            "bulk, records/s: 1.3 met",
             "bulk, " + CPU + ": 1.0 missed",
             "small, records/s: 1.5 missed",
             "encrypted, records/s: 1.0 met",
-            "catch-up read, records/s: 1.0 met");
+            "catch-up read, records/s: 1.0 met",
+            "second read, records/s: 1.0 met");
   }
 
   @Test
