@@ -1,9 +1,11 @@
 package io.floe.storage.write;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.function.ToLongFunction;
 
 /// The segments whose files lack journaled bytes, oldest first, and when the oldest is due.
 ///
@@ -11,6 +13,9 @@ import java.util.SequencedMap;
 /// file is free when the active one is full. It keeps pace with the journal: when the active file
 /// is 40% full, half of them are done. Waiting longer would save no write, since each segment is
 /// flushed once for each generation either way, and appends would stall at the end.
+///
+/// A round flushes little more than the checkpoint is behind. A sync of the journal waits for the
+/// writes that the disk has in hand, so a large round would delay every acknowledgement.
 ///
 /// Segments that have been dirty for a given time are flushed at an even pace too, within as much
 /// time again. A burst that made many dirty at once would otherwise return as a burst of flushes.
@@ -20,12 +25,16 @@ final class DirtySegments<T> {
   /// How full the active file is when the checkpoint should end.
   private static final double CHECKPOINT_END = 0.8;
 
+  /// A round of the checkpoint is filled up to this size, so that small segments share it.
+  private static final long ROUND_BYTES_MIN = 512 << 10;
+
   /// The aged segments are spread over so many rounds.
   private static final int AGED_ROUNDS = 300;
 
   private record Since(long generation, long nanos) {}
 
   private final long agedNanos;
+  private final ToLongFunction<T> bytesOf;
   private final SequencedMap<T, Since> dirty = new LinkedHashMap<>();
   private long generation;
 
@@ -39,7 +48,9 @@ final class DirtySegments<T> {
 
   private long nextAgedRoundNanos;
 
-  DirtySegments(long agedNanos, long generation, long nowNanos) {
+  /// @param bytesOf how much a flush of the segment would write
+  DirtySegments(long agedNanos, ToLongFunction<T> bytesOf, long generation, long nowNanos) {
+    this.bytesOf = bytesOf;
     this.agedNanos = agedNanos;
     this.generation = generation;
     this.nextAgedRoundNanos = nowNanos;
@@ -98,7 +109,7 @@ final class DirtySegments<T> {
   ///
   /// @param filled the part of the active journal file's planned size that is written, from 0 to 1
   long nanosUntilDue(double filled, long nowNanos, long maxNanos) {
-    if (isUrgent(filled, nowNanos)) {
+    if (deficit(filled) > 0 || isOverdue(nowNanos)) {
       return 0;
     }
     long untilAged = agedNanos - ageNanos(nowNanos);
@@ -107,8 +118,12 @@ final class DirtySegments<T> {
 
   /// The segments of a round that is due, at most `count`.
   List<T> nextRound(int count, double filled, long nowNanos) {
-    if (isUrgent(filled, nowNanos)) {
+    if (isOverdue(nowNanos)) {
       return oldest(count);
+    }
+    int deficit = deficit(filled);
+    if (deficit > 0) {
+      return checkpointRound(deficit, Math.min(count, behind));
     }
     long pauseNanos = agedNanos / AGED_ROUNDS;
     boolean isContinued = nowNanos - nextAgedRoundNanos <= pauseNanos;
@@ -118,9 +133,26 @@ final class DirtySegments<T> {
     return oldest(Math.min(share, count));
   }
 
-  private boolean isUrgent(double filled, long nowNanos) {
-    return (behind > 0 && behind > Math.ceil(inherited * (1 - filled / CHECKPOINT_END)))
-        || ageNanos(nowNanos) / 2 >= agedNanos;
+  private List<T> checkpointRound(int deficit, int countMax) {
+    List<T> round = new ArrayList<>();
+    long bytes = 0;
+    for (T segment : dirty.keySet()) {
+      if (round.size() == countMax || (round.size() >= deficit && bytes >= ROUND_BYTES_MIN)) {
+        break;
+      }
+      round.add(segment);
+      bytes += bytesOf.applyAsLong(segment);
+    }
+    return round;
+  }
+
+  /// How many segments the checkpoint is behind its pace; not positive if it keeps up.
+  private int deficit(double filled) {
+    return behind - (int) Math.max(0, Math.ceil(inherited * (1 - filled / CHECKPOINT_END)));
+  }
+
+  private boolean isOverdue(long nowNanos) {
+    return ageNanos(nowNanos) / 2 >= agedNanos;
   }
 
   private long ageNanos(long nowNanos) {

@@ -30,8 +30,14 @@ final class FlushTransfers {
   private static final int SMALL_BUFFER_BYTES = 64 << 10;
   private static final int LARGE_BUFFER_BYTES = 1 << 20;
 
-  /// A sync of the journal waits for the writes that the disk has in hand.
-  private static final int WRITE_BACK_BYTES_MAX = 4 << 20;
+  /// The range of the limit on unsynced write-back. A sync of the journal waits for the writes that
+  /// the disk has in hand.
+  private static final long WRITE_BACK_BYTES_MIN = 512 << 10;
+
+  private static final long WRITE_BACK_BYTES_MAX = 4 << 20;
+
+  /// The limit rises to this part of the queued bytes, so that a disk with slow syncs keeps up.
+  private static final int QUEUED_SHARE = 4;
 
   /// @param buffer null for a sync
   private record Operation(
@@ -72,6 +78,9 @@ final class FlushTransfers {
   /// Of the write-backs that have begun to write and are not synced yet.
   private long writeBackBytes;
 
+  /// Of the write-backs that have not begun to write.
+  private long queuedBytes;
+
   /// @param bufferBytes about the most memory to allocate
   FlushTransfers(
       ResubmittingTransfers device,
@@ -90,8 +99,11 @@ final class FlushTransfers {
     flush.submittedPosition = flush.from;
     if (flush.sizeBytes() == 0) {
       toSync.add(flush);
+    } else if (flush.isBypass) {
+      bypasses.add(flush);
     } else {
-      (flush.isBypass ? bypasses : writeBacks).add(flush);
+      writeBacks.add(flush);
+      queuedBytes += flush.sizeBytes();
     }
   }
 
@@ -104,7 +116,7 @@ final class FlushTransfers {
     return ended.poll();
   }
 
-  void submit() {
+  void submit(boolean isHurried) {
     while (running.size() < inFlightMax && !toSync.isEmpty()) {
       Flush flush = toSync.remove();
       device.sync(Objects.requireNonNull(flush.file), begin(new Operation(flush, 0, 0, null)));
@@ -112,15 +124,23 @@ final class FlushTransfers {
     while (tryWrite(bypasses)) {
       // Acknowledgements wait for these.
     }
-    while (mayWriteBack() && tryWrite(writeBacks)) {
+    while (mayWriteBack(isHurried) && tryWrite(writeBacks)) {
       // These take what is left.
     }
   }
 
-  private boolean mayWriteBack() {
+  private boolean mayWriteBack(boolean isHurried) {
     Flush next = writeBacks.peek();
     return next != null
-        && (writeBackBytes < WRITE_BACK_BYTES_MAX || next.submittedPosition > next.from);
+        && (next.submittedPosition > next.from
+            || writeBackBytes < writeBackLimit(queuedBytes, isHurried));
+  }
+
+  /// How many bytes of write-back may be written and not yet synced.
+  static long writeBackLimit(long queuedBytes, boolean isHurried) {
+    return isHurried
+        ? WRITE_BACK_BYTES_MAX
+        : Math.clamp(queuedBytes / QUEUED_SHARE, WRITE_BACK_BYTES_MIN, WRITE_BACK_BYTES_MAX);
   }
 
   private boolean tryWrite(ArrayDeque<Flush> queue) {
@@ -144,6 +164,7 @@ final class FlushTransfers {
       queue.remove();
     }
     if (!flush.isBypass && from == flush.from) {
+      queuedBytes -= flush.sizeBytes();
       writeBackBytes += flush.sizeBytes();
     }
     long operation = begin(new Operation(flush, from, sizeBytes, buffer));

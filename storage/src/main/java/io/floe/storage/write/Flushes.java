@@ -135,13 +135,15 @@ final class Flushes {
   }
 
   /// Submits what the disk can take.
-  void submit() {
+  ///
+  /// @param isHurried whether appends wait for write-back, or soon will
+  void submit(boolean isHurried) {
     if (nanosUntilRetry(1) == 0) {
       List<Flush> due = List.copyOf(toRetry);
       toRetry.clear();
       due.forEach(this::attempt);
     }
-    transfers.submit();
+    transfers.submit(isHurried);
   }
 
   long nanosUntilRetry(long maxNanos) {

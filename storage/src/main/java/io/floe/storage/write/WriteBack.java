@@ -70,7 +70,12 @@ final class WriteBack {
     this.backlog = backlog;
     this.flushes = flushes;
     this.files = files;
-    this.dirty = new DirtySegments<>(writeBackNanos, journal.generation(), System.nanoTime());
+    this.dirty =
+        new DirtySegments<>(
+            writeBackNanos,
+            tail -> tail.committer.journaledBytes(),
+            journal.generation(),
+            System.nanoTime());
   }
 
   // Any thread.
@@ -186,7 +191,7 @@ final class WriteBack {
     if (nanosUntilRoundIsDue(1) == 0) {
       startRound();
     }
-    flushes.submit();
+    flushes.submit(isHurried());
     planJournal();
   }
 

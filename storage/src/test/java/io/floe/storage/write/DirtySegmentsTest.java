@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Test;
 class DirtySegmentsTest {
   private static final long AGE = 3_000;
 
-  private final DirtySegments<Integer> dirty = new DirtySegments<>(AGE, 1, 0);
+  private long segmentBytes = 1 << 20;
+  private final DirtySegments<Integer> dirty = new DirtySegments<>(AGE, _ -> segmentBytes, 1, 0);
 
   private void appendToAll(int segments, long now) {
     for (int i = 0; i < segments; i++) {
@@ -48,6 +49,34 @@ class DirtySegmentsTest {
       assertThat(dirty.needs(generation - 1)).isFalse();
       assertThat(flushed + flushDue(1, generation)).isEqualTo(640);
     }
+  }
+
+  @Test
+  void aRoundOfTheCheckpointHasOnlyWhatIsBehind() {
+    appendToAll(640, 0);
+    dirty.generationBegan(2);
+
+    assertThat(dirty.nextRound(64, 3.5 / 800, 0)).containsExactly(0, 1, 2);
+    assertThat(dirty.nextRound(64, 0.5, 0)).hasSize(64);
+  }
+
+  @Test
+  void smallSegmentsShareARoundButNoneOfTheNewGenerationJoinsIt() {
+    segmentBytes = 64 << 10;
+    appendToAll(10, 0);
+    dirty.generationBegan(2);
+    appendToAll(20, 0);
+
+    assertThat(flushDue(64, 0.1, 0)).isEqualTo(8);
+    assertThat(flushDue(64, 0.8, 0)).isEqualTo(2);
+  }
+
+  @Test
+  void unsyncedWriteBackIsSmallUnlessFlushesQueueUpOrAppendsWait() {
+    assertThat(FlushTransfers.writeBackLimit(1 << 20, false)).isEqualTo(512 << 10);
+    assertThat(FlushTransfers.writeBackLimit(8 << 20, false)).isEqualTo(2 << 20);
+    assertThat(FlushTransfers.writeBackLimit(64 << 20, false)).isEqualTo(4 << 20);
+    assertThat(FlushTransfers.writeBackLimit(0, true)).isEqualTo(4 << 20);
   }
 
   @Test
