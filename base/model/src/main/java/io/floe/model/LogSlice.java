@@ -19,6 +19,11 @@ public interface LogSlice extends AutoCloseable {
     return sizeBytes();
   }
 
+  /// Whether two empty batches may follow each other. Only the bytes can then tell.
+  default boolean mayHaveEmptyRun() {
+    return true;
+  }
+
   /// Offset after the slice's last record: where the next read goes on.
   long nextOffset();
 

@@ -54,6 +54,9 @@ final class FileCheck implements AutoCloseable {
   /// Steps over all batches that are what was written.
   void run() throws IOException {
     while (position < limit && isGood(position) && baseOffset == offset) {
+      if (sizeBytes == BatchHeader.SIZE_BYTES) {
+        segment.foundEmptyBatch(position);
+      }
       position += sizeBytes;
       offset = nextOffset;
     }

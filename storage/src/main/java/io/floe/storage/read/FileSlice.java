@@ -38,6 +38,11 @@ final class FileSlice implements LogSlice {
   }
 
   @Override
+  public boolean mayHaveEmptyRun() {
+    return segment.mayHaveEmptyRun(position, position + sizeBytes);
+  }
+
+  @Override
   public long nextOffset() {
     return nextOffset;
   }

@@ -46,6 +46,11 @@ public final class StoredSegment {
   /// Null until the file is read.
   private @Nullable CheckedRanges checked;
 
+  /// The positions of the first and the last empty batch that a [FileCheck] has passed.
+  private long firstEmptyBatch = Long.MAX_VALUE;
+
+  private long lastEmptyBatch = -1;
+
   /// Where the disk could not read, and when that was.
   private long unreadableFrom;
 
@@ -149,6 +154,16 @@ public final class StoredSegment {
 
   synchronized boolean isChecked(long from, long to) {
     return checked != null && checked.covers(from, to, System.nanoTime());
+  }
+
+  synchronized void foundEmptyBatch(long position) {
+    firstEmptyBatch = Math.min(firstEmptyBatch, position);
+    lastEmptyBatch = Math.max(lastEmptyBatch, position);
+  }
+
+  /// Whether a range that was checked may have more than one empty batch.
+  synchronized boolean mayHaveEmptyRun(long from, long to) {
+    return Math.max(from, firstEmptyBatch) < Math.min(to, lastEmptyBatch);
   }
 
   /// The disk could not read a part of the file. Whoever asks for it next hears that before any

@@ -181,7 +181,7 @@ final class FetchResponseBuilder implements AutoCloseable {
       BaseRecords adapted = null;
       if (isAtSealedEnd) {
         adapted = LastOffset.replacingEmptyTail(call.version(), slice.asBuffer());
-      } else if (call.version() == LastOffset.KAFKA_GO_VERSION) {
+      } else if (call.version() == LastOffset.KAFKA_GO_VERSION && slice.mayHaveEmptyRun()) {
         adapted = EmptyBatches.withoutRuns(slice.asBuffer());
       }
       if (adapted != null) {
