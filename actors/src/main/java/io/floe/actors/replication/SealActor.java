@@ -20,6 +20,8 @@ import io.floe.model.Round;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.MetadataState;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
@@ -67,6 +69,9 @@ final class SealActor extends AbstractMatchingBehavior<SealActor.Command> implem
   private final AtomicReference<@Nullable LivenessView> published;
   private final SplittableRandom random = new SplittableRandom();
   private final SealCoordinator coordinator;
+
+  /// Of the running step. They share one line of the log, which names the first.
+  private final List<SegmentDescription> sealed = new ArrayList<>();
 
   private SealActor(
       ActorContext<Command> context,
@@ -134,6 +139,16 @@ final class SealActor extends AbstractMatchingBehavior<SealActor.Command> implem
   /// The fences of one step reach each peer in few messages.
   private void step(SealEvent event) {
     Round.run(() -> coordinator.step(event, System.nanoTime()));
+    if (!sealed.isEmpty()) {
+      getContext()
+          .getLog()
+          .atInfo()
+          .addKeyValue("segments", sealed.size())
+          .addKeyValue("partition", sealed.getFirst().partition())
+          .addKeyValue("segment", sealed.getFirst().id())
+          .log("sealed after a failure");
+      sealed.clear();
+    }
   }
 
   private void onTick() {
@@ -225,7 +240,10 @@ final class SealActor extends AbstractMatchingBehavior<SealActor.Command> implem
                   .setMessage(
                       "sealing on fewer replicas than the ack quorum; repair replaces the damaged ones");
           case BLOCKED -> log.atWarn().setMessage("the seal is blocked");
-          case SEALED -> log.atInfo().setMessage("sealed after a failure");
+          case SEALED -> {
+            sealed.add(segment);
+            yield log.atDebug().setMessage("sealed a segment after a failure");
+          }
         };
     line.addKeyValue("partition", segment.partition())
         .addKeyValue("segment", segment.id())

@@ -25,6 +25,11 @@ final class ProposalBatcher {
     return toBegin.isEmpty() && toSeal.isEmpty();
   }
 
+  /// Whether the seals that wait fill an entry.
+  boolean hasFullSeal() {
+    return toSeal.size() >= MetadataLimits.SEALS_PER_ENTRY;
+  }
+
   void add(BeginSealItem item) {
     toBegin.add(item);
   }

@@ -116,6 +116,9 @@ public final class SealCoordinator {
   private final Set<SegmentId> damagedHere = new TreeSet<>();
   private LivenessView published;
 
+  /// Shared by the seals that one step begins.
+  private @Nullable LivenessView viewOfStep;
+
   /// Shared by the placements of one tick, so that each sees the load that the others added.
   private @Nullable SuccessorPlanner planner;
 
@@ -160,6 +163,7 @@ public final class SealCoordinator {
   /// Handles one event.
   public void step(SealEvent event, long nowNanos) {
     this.nowNanos = nowNanos;
+    viewOfStep = null;
     switch (event) {
       case SealEvent.Applied applied -> onApplied(applied);
       case SealEvent.FromPeer message -> onPeer(message.from(), message.message());
@@ -190,7 +194,6 @@ public final class SealCoordinator {
       case SealEvent.Answered answered -> onAnswered(answered.command(), answered.decision());
       case SealEvent.Flush flush -> batcher.drain().forEach(effects::propose);
       case SealEvent.Recheck recheck -> onRecheck(recheck.segment());
-      case SealEvent.Placed placed -> tell(placed.segment(), new SealerEvent.Placed(placed.next()));
     }
   }
 
@@ -205,6 +208,7 @@ public final class SealCoordinator {
       boolean validateOnly,
       long nowNanos) {
     this.nowNanos = nowNanos;
+    viewOfStep = null;
     PartitionRecord found = directory.state().partition(partition);
     if (found == null) {
       return new ForceResult(ForceResult.Verdict.REFUSED, "there is no partition " + partition);
@@ -253,10 +257,15 @@ public final class SealCoordinator {
   // ---- liveness
 
   private LivenessView view() {
-    return liveness.view(directory.state(), nowNanos);
+    if (viewOfStep == null) {
+      viewOfStep = liveness.view(directory.state(), nowNanos);
+    }
+    return viewOfStep;
   }
 
+  /// Follows every change of the metadata or of liveness.
   private void publish() {
+    viewOfStep = null;
     published = view();
     effects.publish(published);
   }
@@ -557,6 +566,9 @@ public final class SealCoordinator {
 
     private boolean isRecheckScheduled;
 
+    /// The answer to [#askPlacement], until the sealer's step has ended.
+    private @Nullable NextSegment placed;
+
     Seal(SegmentDescription segment) {
       this.segment = segment;
       core = new SealerCore(segment, self, settings.sealer(), hooks.sealer(), hooks.trace());
@@ -567,6 +579,11 @@ public final class SealCoordinator {
         return;
       }
       core.step(event, this);
+      NextSegment next = placed;
+      if (next != null) {
+        placed = null;
+        core.step(new SealerEvent.Placed(next), this);
+      }
       if (core.state() == SealerState.WATCHING && hasOtherSealer() && forcedReason == null) {
         seals.remove(segment.id());
         isPlanWanted = true;
@@ -596,11 +613,8 @@ public final class SealCoordinator {
         planner = new SuccessorPlanner(view());
       }
       switch (planner.onFailure(segment.partition(), complete)) {
-        case io.floe.consensus.placement.NextSegment placed -> {
-          NextSegment next =
-              new NextSegment(placed.writer(), placed.replicas(), placed.ackQuorum());
-          effects.schedule(new SealEvent.Placed(segment.id(), next), 0);
-        }
+        case io.floe.consensus.placement.NextSegment next ->
+            placed = new NextSegment(next.writer(), next.replicas(), next.ackQuorum());
         // The sealer asks again by itself.
         case NextPlacement.None none ->
             effects.notice(segment, Notice.NO_PLACEMENT, none.message());
@@ -628,6 +642,10 @@ public final class SealCoordinator {
                 item, proposal.nextBase(), Objects.requireNonNull(forcedReason)));
       } else {
         openBatch().add(item);
+        if (batcher.hasFullSeal()) {
+          // The flush would follow all reports that are queued.
+          batcher.drain().forEach(effects::propose);
+        }
       }
     }
 

@@ -3,7 +3,6 @@ package io.floe.consensus.node;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
-import io.floe.consensus.replication.core.sealer.NextSegment;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -76,7 +75,4 @@ public sealed interface SealEvent {
 
   /// A sealer is due to be told its segment's state again.
   record Recheck(SegmentId segment) implements SealEvent {}
-
-  /// The successor of a segment has been placed.
-  record Placed(SegmentId segment, NextSegment next) implements SealEvent {}
 }

@@ -60,6 +60,9 @@ public final class SealTriggers {
   private final Set<SegmentId> damagedHere;
   private final List<SealTrigger> triggers = new ArrayList<>();
 
+  /// The open segments of the plan whose writer is gone.
+  private long orphans;
+
   /// How patient to be.
   ///
   /// @param stepNanos between one turn and the next; a multiple of what a command takes
@@ -115,6 +118,7 @@ public final class SealTriggers {
     SealTriggers planner = new SealTriggers(livenessView, self, settings, isSealing, damagedHere);
     SuccessorPlanner successors = new SuccessorPlanner(livenessView);
     Map<TopicId, Boolean> hasSuccessors = new HashMap<>();
+    planner.orphans = candidates.stream().filter(planner::isOrphan).count();
     for (PartitionId id : candidates) {
       TopicRecord topic = Objects.requireNonNull(livenessView.metadata().topic(id.topic()));
       SegmentRecord last = topic.partitions().get(id.index()).last();
@@ -203,6 +207,12 @@ public final class SealTriggers {
     return commands;
   }
 
+  private boolean isOrphan(PartitionId id) {
+    SegmentRecord last = Objects.requireNonNull(livenessView.metadata().partition(id)).last();
+    return last.state() instanceof SegmentState.Open
+        && !(livenessView.isWriterRegistered(last) && livenessView.isLive(last.writer().node()));
+  }
+
   /// Of registered stores that are live.
   private boolean hasRecoveryQuorum(SegmentRecord segment) {
     return livenessView.goodOf(segment.replicas()) >= segment.recoveryQuorum();
@@ -286,7 +296,10 @@ public final class SealTriggers {
           turn == 0
               ? 0
               : Draw.of(last.id().value() ^ attempt, turn) % (settings.stepNanos() / 4 + 1);
-      add(id, last, attempt, reason, delayNanos + turn * settings.stepNanos() + jitter);
+      // With many seals a node's first entry takes longer than a step, and the next node would
+      // begin them all again. A sealer that has failed is replaced without that allowance.
+      long steps = attempt == 0 ? 1 + orphans / MetadataLimits.SEALS_PER_ENTRY : 1;
+      add(id, last, attempt, reason, delayNanos + turn * steps * settings.stepNanos() + jitter);
     }
   }
 

@@ -156,19 +156,65 @@ class SealCoordinatorTest {
 
   @Test
   void thousandsOfSealsDoNotRepeatTheirRequestsWhileTheyWaitForEachOther() {
-    cluster.topic(2, 6_000, 3);
-    start(node(0));
-    step(new SealEvent.Session(node(2), false));
-    pass(1);
-    step(new SealEvent.HeardBy(node(1), Set.of(node(0)), Set.of(node(1))));
-    pass(1);
+    loseAWriter(6_000, 4);
     assertThat(coordinator.sealers()).hasSizeGreaterThan(1_900);
-    delayed.clear();
+    while (!delayed.isEmpty()) {
+      step(delayed.remove());
+    }
 
     pass(1);
     assertThat(delayed).as("checks that lead to another proposal").isEmpty();
     pass(3);
     assertThat(delayed).hasSameSizeAs(coordinator.sealers());
+  }
+
+  /// Makes node 0 begin its seals of node 2's partitions, after so many seconds.
+  private void loseAWriter(int partitions, int seconds) {
+    cluster.topic(2, partitions, 3);
+    start(node(0));
+    step(new SealEvent.Session(node(2), false));
+    pass(1);
+    nowNanos += (seconds - 2) * SECOND_NANOS;
+    pass(1);
+  }
+
+  @Test
+  void leavesTheOtherSurvivorTheTimeForItsHalfOfThousandsOfSeals() {
+    loseAWriter(6_000, 2);
+
+    assertThat(coordinator.sealers()).hasSizeBetween(900, 1_100);
+  }
+
+  @Test
+  void proposesAFullEntryOfSealsAtOnceAndTheRestAfterTheQueuedReports() {
+    loseAWriter(1_200, 3);
+    List<MetadataCommand.BeginSealItem> begun = new ArrayList<>();
+    while (!proposed.isEmpty()) {
+      begun.addAll(((MetadataCommand.BeginSeals) proposed.getFirst()).items());
+      applyProposed();
+    }
+
+    for (MetadataCommand.BeginSealItem item : begun) {
+      SegmentRecord open = cluster.last(item.partition());
+      for (ReplicaId from : open.replicas()) {
+        var report =
+            new ReplicationMessage.FenceReport(
+                open.id(), from.incarnation(), 1, 5, 7, 5, List.of(), List.of(), 0);
+        if (!from.node().equals(node(2))) {
+          coordinator.step(new SealEvent.FromPeer(from.node(), report), nowNanos);
+        }
+      }
+    }
+    assertThat(proposedSeals()).containsExactly(300);
+
+    step(scheduled.remove());
+    assertThat(proposedSeals()).containsExactly(300, begun.size() - 300);
+  }
+
+  private List<Integer> proposedSeals() {
+    return proposed.stream()
+        .map(command -> ((MetadataCommand.SealAndOpen) command).items().size())
+        .toList();
   }
 
   @Test
