@@ -60,7 +60,7 @@ public final class DiskMetrics implements MetricSource {
       sink.value(Metric.STORE_DIR_REPLICAS, usage.replicas, dir);
       sink.value(Metric.STORE_DIR_CORDONED, usage.disk.isCordoned() ? 1 : 0, dir);
       sink.histogram(
-          Metric.STORE_DIR_SYNC_DURATION_SECONDS, part.statistics().syncDurations(), dir);
+          Metric.STORE_DIR_SYNC_DURATION_SECONDS, part.statistics().commits().synced(), dir);
       if (!usage.disk.isCordoned() && counted.add(usage.fileSystem)) {
         sink.value(Metric.DISK_FREE_BYTES, (double) usage.freeBytes);
         sink.value(Metric.DISK_SIZE_BYTES, (double) usage.sizeBytes);

@@ -55,7 +55,9 @@ public final class StoreMetrics implements MetricSource {
     StoreStatistics statistics = store.statistics();
     sink.value(Metric.STORE_WRITTEN_BYTES_TOTAL, (double) statistics.writtenBytes());
     sink.value(Metric.STORE_INFLIGHT_BYTES, (double) statistics.inflightBytes());
-    sink.histogram(Metric.STORE_SYNC_DURATION_SECONDS, statistics.syncDurations());
+    sink.histogram(Metric.STORE_QUEUE_DURATION_SECONDS, statistics.commits().queued());
+    sink.histogram(Metric.STORE_WRITE_DURATION_SECONDS, statistics.commits().written());
+    sink.histogram(Metric.STORE_SYNC_DURATION_SECONDS, statistics.commits().synced());
 
     Map<TopicId, Long> measured = usage;
     for (TopicRecord topic : metadata.get().topics()) {

@@ -2,7 +2,7 @@ package io.floe.storage.engine;
 
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
-import io.floe.model.metrics.DurationHistogram;
+import io.floe.storage.CommitDurations;
 import io.floe.storage.DurabilityListener;
 import io.floe.storage.Fence;
 import io.floe.storage.FenceAnswer;
@@ -334,14 +334,14 @@ final class MultiDirectoryStore implements SegmentStore {
   public StoreStatistics statistics() {
     long writtenBytes = 0;
     long inflightBytes = 0;
-    DurationHistogram syncDurations = new DurationHistogram();
+    CommitDurations commits = new CommitDurations();
     for (MemberStore member : members) {
       StoreStatistics part = member.store.statistics();
       writtenBytes += part.writtenBytes();
       inflightBytes += part.inflightBytes();
-      syncDurations.add(part.syncDurations());
+      commits.add(part.commits());
     }
-    return new StoreStatistics(writtenBytes, inflightBytes, syncDurations);
+    return new StoreStatistics(writtenBytes, inflightBytes, commits);
   }
 
   @Override

@@ -152,7 +152,7 @@ public final class AppendPipeline {
 
   public StoreStatistics statistics() {
     return new StoreStatistics(
-        thread.device().writtenBytes(), backlog.inflightBytes(), commit.syncDurations());
+        thread.device().writtenBytes(), backlog.inflightBytes(), commit.durations());
   }
 
   /// Queues a segment for the next commit group.

@@ -1,6 +1,6 @@
 package io.floe.storage.write;
 
-import io.floe.model.metrics.DurationHistogram;
+import io.floe.storage.CommitDurations;
 import io.floe.storage.StoreException;
 import io.floe.storage.format.TailJournal;
 import io.floe.storage.format.TailRecord;
@@ -58,7 +58,7 @@ final class GroupCommit {
       new ManyToOneConcurrentLinkedQueue<>();
   private final ManyToOneConcurrentLinkedQueue<Release> releases =
       new ManyToOneConcurrentLinkedQueue<>();
-  private final DurationHistogram syncDurations = new DurationHistogram();
+  private final CommitDurations durations = new CommitDurations();
   private final TailJournal journal;
   private final Collection<Journaled> unsealed;
 
@@ -80,7 +80,7 @@ final class GroupCommit {
   private long frameBytes;
 
   private long groupStartNanos;
-  private long syncStartNanos;
+  private long phaseStartNanos;
   private long gatherUntilNanos = System.nanoTime();
   private long lastGroupBytes;
   private int lastGroupSegments;
@@ -103,6 +103,7 @@ final class GroupCommit {
   // Any thread.
 
   void offer(SegmentTail tail) {
+    tail.committer.queuedNanos = System.nanoTime();
     dirty.offer(tail);
   }
 
@@ -114,8 +115,8 @@ final class GroupCommit {
     deferred.request(done);
   }
 
-  DurationHistogram syncDurations() {
-    return syncDurations;
+  CommitDurations durations() {
+    return durations;
   }
 
   // The store thread.
@@ -184,6 +185,7 @@ final class GroupCommit {
       frameBytes = frame.byteSize();
       phase = Phase.WRITING;
       isInFlight = true;
+      phaseStartNanos = System.nanoTime();
       device.write(journal.activeFile(), journal.framePosition(), frame, OPERATION);
     } else if (deferred.isDue(isStopping)) {
       startSyncing();
@@ -241,6 +243,7 @@ final class GroupCommit {
         && (tail = dirty.peek()) != null
         && !tail.committer.isInGroup()) {
       long leftBytes = Math.max(0, roomBytes - records.position());
+      long queuedNanos = tail.committer.queuedNanos;
       int sizeBytes = tail.committer.beginGroup(journal.generation(), leftBytes);
       if (sizeBytes > leftBytes) {
         isFull = true;
@@ -251,6 +254,9 @@ final class GroupCommit {
         records = journal.room(sizeBytes);
         tail.committer.putRecords(records, isWriteAhead);
         isGroupSynced |= !tail.committer.mayBeSyncedLater(journal.generation());
+        if (group.isEmpty()) {
+          durations.queued().record(groupStartNanos - queuedNanos);
+        }
         group.add(tail);
       }
     }
@@ -260,7 +266,7 @@ final class GroupCommit {
     deferred.beginSync();
     phase = Phase.SYNCING;
     isInFlight = true;
-    syncStartNanos = System.nanoTime();
+    phaseStartNanos = System.nanoTime();
     device.sync(journal.activeFile(), OPERATION);
   }
 
@@ -279,6 +285,9 @@ final class GroupCommit {
     if (phase == Phase.IDLE || isInFlight) {
       return;
     }
+    if (phase == Phase.WRITING) {
+      durations.written().record(System.nanoTime() - phaseStartNanos);
+    }
     if (hasFailed) {
       group.clear();
       phase = Phase.IDLE;
@@ -295,7 +304,7 @@ final class GroupCommit {
       journal.written(frameBytes);
     }
     if (isSynced) {
-      syncDurations.record(System.nanoTime() - syncStartNanos);
+      durations.synced().record(System.nanoTime() - phaseStartNanos);
       journal.synced();
       deferred.endSync();
     } else {

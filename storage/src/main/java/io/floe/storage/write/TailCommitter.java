@@ -27,6 +27,9 @@ final class TailCommitter implements Journaled {
   /// The end of a range in doubt that has not been rewritten yet, or 0. Store thread only.
   private long doubtEnd;
 
+  /// When the tail was queued for a commit group. Whoever queues it writes this first.
+  long queuedNanos;
+
   // Guarded by the lock.
 
   /// Null once a batch is durable. The descriptor has it by then, and thousands of segments with

@@ -128,6 +128,10 @@ public enum Metric {
   MIRROR_TOPICS(Type.GAUGE, "Topics of a mirror in each state.", "mirror", "state"),
 
   // Store
+  STORE_QUEUE_DURATION_SECONDS(
+      Type.HISTOGRAM,
+      "Time for which the oldest append of a group commit waited for it to begin. It is about one write and sync; more means that the node lacks CPU time or that its journal is full."),
+  STORE_WRITE_DURATION_SECONDS(Type.HISTOGRAM, "Duration of the write of a group commit."),
   STORE_SYNC_DURATION_SECONDS(Type.HISTOGRAM, "Duration of the sync of a group commit."),
   STORE_WRITTEN_BYTES_TOTAL(Type.COUNTER, "Bytes that the store wrote to disk."),
   STORE_INFLIGHT_BYTES(Type.GAUGE, "Bytes that the store has accepted and not yet made durable."),

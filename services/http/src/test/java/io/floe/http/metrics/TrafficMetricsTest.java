@@ -1,5 +1,9 @@
 package io.floe.http.metrics;
 
+import static io.floe.api.metrics.Metric.STORE_SYNC_DURATION_SECONDS;
+import static io.floe.api.metrics.Metric.STORE_WRITE_DURATION_SECONDS;
+import static io.floe.api.metrics.Metric.STORE_QUEUE_DURATION_SECONDS;
+import java.util.List;
 import static io.floe.api.metrics.Metric.APPENDS_REFUSED_TOTAL;
 import static io.floe.api.metrics.Metric.APPEND_DURATION_SECONDS;
 import static io.floe.api.metrics.Metric.PEER_SENT_BYTES_TOTAL;
@@ -63,6 +67,13 @@ class TrafficMetricsTest {
               .isGreaterThan(sentBytes);
           assertThat(now.sum(STORE_WRITTEN_BYTES_TOTAL) - before.sum(STORE_WRITTEN_BYTES_TOTAL))
               .isGreaterThan(2 * sentBytes);
+          for (var phase :
+              List.of(
+                  STORE_QUEUE_DURATION_SECONDS,
+                  STORE_WRITE_DURATION_SECONDS,
+                  STORE_SYNC_DURATION_SECONDS)) {
+            assertThat(now.count(phase)).as("%s", phase).isGreaterThan(before.count(phase));
+          }
           assertThat(now.sum(TOPIC_SIZE_BYTES, "topic", traffic.topic()))
               .isGreaterThanOrEqualTo(3 * sentBytes);
         });
