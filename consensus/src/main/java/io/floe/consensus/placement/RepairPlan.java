@@ -38,7 +38,7 @@ public record RepairPlan(List<RepairJob> copies, List<Removal> removals, List<Ro
   /// @param rollsPerWriter rolls that one node is given at a time
   public record Bounds(
       int copiesPerTarget, int copiesPerSource, int removalsMax, int rollsPerWriter) {
-    public static final Bounds DEFAULT = new Bounds(100, 200, 500, 50);
+    public static final Bounds DEFAULT = new Bounds(400, 800, 500, 50);
 
     /// All that is to be done, to show it.
     public static final Bounds NONE =

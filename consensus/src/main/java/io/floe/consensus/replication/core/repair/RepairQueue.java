@@ -32,9 +32,18 @@ final class RepairQueue {
   /// many throttled ones may run besides, since they can take hours and must not delay the others.
   static final int REPAIRS_MAX = 4;
 
+  /// A segment with at most so many offsets is tiny, like those that a failover leaves in quiet
+  /// partitions. Its repair consists of round trips and syncs, which several can share.
+  private static final long TINY_OFFSETS = 256;
+
+  private static final int TINY_REPAIRS_PER_SLOT = 8;
+
   /// @param unconnectedSource a source that had no session when the repair began
   private record Running(
-      PartitionId partition, List<NodeId> sources, @Nullable NodeId unconnectedSource) {}
+      PartitionId partition,
+      List<NodeId> sources,
+      @Nullable NodeId unconnectedSource,
+      boolean isTiny) {}
 
   private final ReplicaId self;
   private final RepairBackoff backoff;
@@ -170,8 +179,9 @@ final class RepairQueue {
   private boolean hasSlot(MetadataState state, boolean isThrottled) {
     return running.values().stream()
             .filter(each -> isThrottled(state, each.partition, each.sources) == isThrottled)
-            .count()
-        < REPAIRS_MAX;
+            .mapToInt(each -> each.isTiny && !isThrottled ? 1 : TINY_REPAIRS_PER_SLOT)
+            .sum()
+        < REPAIRS_MAX * TINY_REPAIRS_PER_SLOT;
   }
 
   private boolean isThrottled(MetadataState state, PartitionId partition, List<NodeId> sources) {
@@ -194,7 +204,8 @@ final class RepairQueue {
     Collections.rotate(sources, -backoff.failures(id));
     NodeId unconnected =
         sources.stream().filter(node -> !host.isConnected(node)).findFirst().orElse(null);
-    running.put(id, new Running(partition, sources, unconnected));
+    boolean isTiny = known.sealed().endOffset() - known.segment().baseOffset() <= TINY_OFFSETS;
+    running.put(id, new Running(partition, sources, unconnected, isTiny));
     host.beginRepair(
         new SchedulerHost.Repair(partition, known.segment(), known.sealed(), replaced, sources));
   }

@@ -51,6 +51,7 @@ public final class RepairScheduler {
   private final ReplicaRemovals removals;
   private final IdleTargets targets = new IdleTargets();
   private final PlanPace pace = new PlanPace();
+  private final FailoverHold hold;
   private final Map<SegmentId, Long> rolledAtNanos = new TreeMap<>();
 
   private MetadataState state;
@@ -77,6 +78,7 @@ public final class RepairScheduler {
     this.rules = rules;
     this.host = host;
     calmSinceNanos = nowNanos;
+    hold = new FailoverHold(nowNanos);
     repairs = new RepairQueue(self, backoff, rules, host);
     removals = new ReplicaRemovals(repairs, backoff, host);
   }
@@ -115,6 +117,7 @@ public final class RepairScheduler {
     state = applied.state();
     isStateNew = true;
     for (MetadataEvent event : applied.events()) {
+      hold.applied(event, applied.nowNanos());
       switch (event) {
         case MetadataEvent.ReplicaReplaced replaced -> {
           repairs.segmentChanged(replaced.segment());
@@ -159,7 +162,7 @@ public final class RepairScheduler {
     isPlanDue |= backoff.tick(nowNanos, host::isConnected) && rules.replansAfterBackoff();
     isPlanDue |= rolledAtNanos.values().removeIf(atNanos -> nowNanos - atNanos > ROLL_NANOS);
     isPlanDue |= targets.tick(nowNanos);
-    if (isPlanDue || (isStateNew && pace.isRested(nowNanos))) {
+    if ((isPlanDue || (isStateNew && pace.isRested(nowNanos))) && !hold.isHolding(nowNanos)) {
       isPlanDue = false;
       isStateNew = false;
       planBeganNanos = nowNanos;
@@ -215,7 +218,9 @@ public final class RepairScheduler {
   private void repairEnded(SchedulerEvent.RepairEnded ended) {
     repairs.ended(state, ended.segment(), ended.isListed(), ended.nowNanos());
     isPlanDue = true;
-    // Many small repairs must not wait for a plan each.
-    repairs.fill(ended.view().with(state), conditions.hasRoom, ended.nowNanos());
+    if (!hold.isHolding(ended.nowNanos())) {
+      // Many small repairs must not wait for a plan each.
+      repairs.fill(ended.view().with(state), conditions.hasRoom, ended.nowNanos());
+    }
   }
 }

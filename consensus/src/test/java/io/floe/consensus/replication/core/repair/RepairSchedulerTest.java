@@ -23,6 +23,8 @@ import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.ReplicationThrottle;
+import io.floe.model.metadata.SegmentRecord;
+import io.floe.model.metadata.SegmentState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -43,6 +45,7 @@ final class RepairSchedulerTest {
   private final List<ReplaceReplica> removals = new ArrayList<>();
   private final List<String> rolls = new ArrayList<>();
   private final Set<NodeId> unconnected = new TreeSet<>();
+  private int segmentRecords = 10;
   private boolean isReserved;
   private boolean hasRoom = true;
   private long nowNanos;
@@ -130,7 +133,7 @@ final class RepairSchedulerTest {
   private void topic(int number, int partitions, int segments, String... configs) {
     cluster.topic(number, partitions, 3, configs);
     for (int i = 0; i < partitions * segments; i++) {
-      cluster.roll(partition(number, i % partitions), 10);
+      cluster.roll(partition(number, i % partitions), segmentRecords);
     }
   }
 
@@ -159,6 +162,7 @@ final class RepairSchedulerTest {
 
   @Test
   void runsFourRepairsAndBeginsTheNextWithoutATick() {
+    segmentRecords = 1_000;
     missing(6);
     ticks(2);
     assertThat(begun).hasSize(4);
@@ -167,7 +171,48 @@ final class RepairSchedulerTest {
   }
 
   @Test
+  void runsEightTinyRepairsInTheSlotOfOne() {
+    missing(40);
+    ticks(1);
+    assertThat(begun).hasSize(32);
+  }
+
+  /// Begins the seals of all partitions of topic 2.
+  private void failOver(int partitions) {
+    List<MetadataCommand.BeginSealItem> items = new ArrayList<>();
+    for (int i = 0; i < partitions; i++) {
+      SegmentRecord last = cluster.last(partition(2, i));
+      long attempt = last.state() instanceof SegmentState.Sealing seal ? seal.attempt() : 0;
+      items.add(new MetadataCommand.BeginSealItem(partition(2, i), last.id(), attempt));
+    }
+    apply(new MetadataCommand.BeginSeals(node(1), items));
+  }
+
+  @Test
+  void aLargeFailoverGoesFirstForAtMostTenSeconds() {
+    segmentRecords = 1_000;
+    cluster.topic(2, 40, 3);
+    missing(8);
+    ticks(1);
+    failOver(5);
+    end(0, false);
+    assertThat(begun).as("beside a small failover").hasSize(5);
+
+    failOver(40);
+    end(1, false);
+    for (int i = 0; i < 9; i++) {
+      ticks(1);
+      failOver(40);
+    }
+    assertThat(begun).hasSize(5);
+
+    ticks(1);
+    assertThat(begun).hasSize(6);
+  }
+
+  @Test
   void throttledRepairsHaveSlotsOfTheirOwn() {
+    segmentRecords = 1_000;
     ReplicationThrottle side = ReplicationThrottle.FOLLOWER;
     cluster.apply(MetadataCommand.RaiseFeatureLevel.supportedByAll(state(), FeatureLevel.HIGHEST));
     cluster.apply(
@@ -183,6 +228,7 @@ final class RepairSchedulerTest {
 
   @Test
   void aDamagedReplicaGoesFirstAndNeedsNoRoom() {
+    segmentRecords = 1_000;
     topic(2, 1, 1);
     missing(6);
     SegmentId damaged = damage(2);
@@ -244,6 +290,7 @@ final class RepairSchedulerTest {
 
   @Test
   void aDeletedTopicEndsItsRepairsAndBeginsNoOthers() {
+    segmentRecords = 1_000;
     missing(6);
     ticks(1);
     apply(new MetadataCommand.DeleteTopic(P.topic()));
