@@ -28,6 +28,7 @@ import io.floe.actors.partition.PartitionTransactions;
 import io.floe.actors.partition.Partitions;
 import io.floe.actors.partition.ReplicaPartitions;
 import io.floe.actors.partition.Retention;
+import io.floe.actors.partition.RollProposer;
 import io.floe.actors.partition.SealedSegments;
 import io.floe.actors.partition.StatusExchange;
 import io.floe.actors.partition.TransactionHealth;
@@ -154,6 +155,7 @@ final class NodeComponents {
             writer,
             replica,
             metadataLog,
+            spawnWatched(RollProposer.create(metadataLog), "rolls"),
             parts.pendingBytesMax(),
             parts.writerSettings(),
             onFailed,

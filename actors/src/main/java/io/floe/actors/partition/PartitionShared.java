@@ -43,6 +43,7 @@ public record PartitionShared(
     WriterId self,
     ReplicaId replica,
     ActorRef<MetadataProtocol> metadataLog,
+    ActorRef<RollProposer.Command> rolls,
     long pendingBytesMax,
     WriterSettings writerSettings,
     Consumer<Throwable> onFatal,

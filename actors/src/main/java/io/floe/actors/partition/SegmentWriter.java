@@ -1,6 +1,5 @@
 package io.floe.actors.partition;
 
-import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metadata.MetadataProtocol.Outcome;
 import io.floe.actors.metrics.ReplicationMetrics.SealCause;
 import io.floe.actors.replication.DataPlane;
@@ -56,9 +55,6 @@ import org.slf4j.spi.LoggingEventBuilder;
 ///
 /// Errors: any exception stops the actor and with it the node. A wrong answer is worse than none.
 final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand> {
-  /// The metadata log answers in milliseconds. After this time a roll's outcome is unknown.
-  private static final Duration ROLL_TIMEOUT = Duration.ofSeconds(30);
-
   /// The cores' clocks are at most this old when they handle a message. It is also the time between
   /// ticks while readers or a roll wait for one.
   private static final long TICK_NANOS_MIN = 20_000_000;
@@ -561,13 +557,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
 
     @Override
     public void propose(MetadataCommand.SealAndOpen command) {
-      getContext()
-          .ask(
-              Outcome.class,
-              shared.metadataLog(),
-              ROLL_TIMEOUT,
-              (ActorRef<Outcome> replyTo) -> new MetadataProtocol.Submit(command, replyTo),
-              (outcome, _) -> new SegmentWriterCommand.RollAnswered(outcome));
+      shared.rolls().tell(new RollProposer.Propose(command, getContext().getSelf()));
     }
 
     @Override

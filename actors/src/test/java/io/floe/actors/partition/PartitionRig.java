@@ -98,6 +98,7 @@ final class PartitionRig {
             self,
             new ReplicaId(self.node(), new StoreIncarnation(1)),
             metadataLog.getRef(),
+            kit.spawn(RollProposer.create(metadataLog.getRef())),
             1 << 20,
             WriterSettings.DEFAULT,
             fatal::add,

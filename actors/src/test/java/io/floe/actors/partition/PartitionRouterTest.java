@@ -220,6 +220,7 @@ class PartitionRouterTest {
             later,
             mine.replica(),
             mine.metadataLog(),
+            mine.rolls(),
             mine.pendingBytesMax(),
             mine.writerSettings(),
             mine.onFatal(),
@@ -430,7 +431,6 @@ class PartitionRouterTest {
     MetadataProtocol.Submit first = proposed(rig);
     rig.store.automatic();
     CompletableFuture<AppendResult> queued = rig.append("queued");
-    passTime(Duration.ofSeconds(30));
     MetadataProtocol.Submit second = nextProposal(rig);
     rig.applyOnly(first);
     second.replyTo().tell(rig.applyOnly(second)); // before the partition hears of the first one

@@ -143,6 +143,7 @@ class WriterWithCopiesTest {
         SELF.writer(),
         SELF.replica(),
         metadataLog.getRef(),
+        KIT.spawn(RollProposer.create(metadataLog.getRef())),
         1 << 20,
         settings,
         cause -> {},
