@@ -61,8 +61,11 @@ public final class HostWriters {
   /// Partitions to write as soon as the producer table at the end of a segment is here.
   private final Map<SegmentId, PartitionId> awaitedTables = new TreeMap<>();
 
+  HostRolls rolls;
+
   public HostWriters(SimulatedHost host) {
     this.host = host;
+    rolls = new HostRolls(host);
     world = host.world;
     history = host.history;
     log = host.log;
@@ -75,6 +78,7 @@ public final class HostWriters {
     writersBySegment.clear();
     begun.clear();
     awaitedTables.clear();
+    rolls = new HostRolls(host);
   }
 
   public @Nullable WriterShell writerOf(SegmentId segment) {

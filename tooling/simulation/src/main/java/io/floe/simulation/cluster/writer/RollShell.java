@@ -77,7 +77,7 @@ final class RollShell implements RollEffects {
 
   @Override
   public void propose(MetadataCommand.SealAndOpen command) {
-    node.metadataClient.submit(command, this::answered);
+    node.writing.rolls.add(command, this::answered);
   }
 
   /// A node applies an entry before its proposer gets the answer.
