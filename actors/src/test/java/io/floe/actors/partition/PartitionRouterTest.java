@@ -420,7 +420,7 @@ class PartitionRouterTest {
     CompletableFuture<AppendResult> queued = rig.append("queued");
     rig.applyOnly(roll);
     tellChainAndWait(rig);
-    passTime(Duration.ofSeconds(30)); // the answer is given up
+    passTime(Duration.ofSeconds(5)); // the answer is given up
     passUntil(rig, "open 2");
     acked(queued, 1);
   }

@@ -161,7 +161,7 @@ final class ReplicaInstaller {
       held.endLeaving(id);
     }
     inProgress.remove(id);
-    LOG.atInfo()
+    LOG.atDebug()
         .addKeyValue("segment", id)
         .addKeyValue("offset", footer.endOffset())
         .log("installed a copied replica");

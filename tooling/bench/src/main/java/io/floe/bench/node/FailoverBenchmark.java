@@ -253,7 +253,9 @@ public final class FailoverBenchmark {
   }
 
   private static List<Integer> ledBy(int node, Map<Integer, Integer> leaders) {
-    return leaders.keySet().stream().filter(each -> leaders.get(each) == node).toList();
+    return leaders.keySet().stream()
+        .filter(each -> Integer.valueOf(node).equals(leaders.get(each)))
+        .toList();
   }
 
   /// A node that has just been restarted may lead no partition. The next one then takes its place.
