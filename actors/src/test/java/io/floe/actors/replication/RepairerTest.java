@@ -59,6 +59,9 @@ class RepairerTest {
   /// One more than are copied at once.
   private static final int SEGMENTS = 5;
 
+  /// More than a tiny segment has, of which more are copied at once.
+  private static final int RECORDS = 1_000;
+
   private static final int BYTES_PER_SECOND = 1 << 20;
 
   private final ActorTestKit kit = TestKits.withManualTime();
@@ -165,7 +168,7 @@ class RepairerTest {
     // The topic wants two copies.
     MetadataState state =
         after(
-            sealedOn(OTHER, new TopicId(UUID.randomUUID()), SEGMENTS, 2),
+            sealedOn(OTHER, new TopicId(UUID.randomUUID()), SEGMENTS, 2, RECORDS),
             new MetadataCommand.RegisterNode(SELF));
     ActorRef<Repairer.Command> repairer = repairer(state);
     tick();
@@ -209,7 +212,7 @@ class RepairerTest {
     mayBegin.complete(true);
     repairer(
         after(
-            sealedOn(OTHER, new TopicId(UUID.randomUUID()), SEGMENTS, 2),
+            sealedOn(OTHER, new TopicId(UUID.randomUUID()), SEGMENTS, 2, RECORDS),
             new MetadataCommand.RegisterNode(SELF)));
     try (ScriptedPeer source = source()) {
       List<Fetch> first = new ArrayList<>();

@@ -85,6 +85,11 @@ public final class ReplicationRig {
   /// holds alone.
   static MetadataState sealedOn(
       NodeRecord holder, TopicId topic, int partitions, int replicationFactor) {
+    return sealedOn(holder, topic, partitions, replicationFactor, 5);
+  }
+
+  static MetadataState sealedOn(
+      NodeRecord holder, TopicId topic, int partitions, int replicationFactor, int records) {
     List<ReplicaId> alone = List.of(holder.replica());
     MetadataState state = after(MetadataState.EMPTY, new MetadataCommand.FoundCluster("c"));
     state = after(state, new MetadataCommand.RegisterNode(holder));
@@ -105,7 +110,7 @@ public final class ReplicationRig {
                           id,
                           partition.last().id(),
                           0,
-                          5,
+                          records,
                           0,
                           false,
                           alone,
