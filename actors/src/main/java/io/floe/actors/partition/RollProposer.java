@@ -35,6 +35,7 @@ public final class RollProposer extends AbstractMatchingBehavior<RollProposer.Co
 
   private RollProposer(ActorContext<Command> context, ActorRef<MetadataProtocol> metadataLog) {
     super(context);
+    context.setLoggerName(RollProposer.class);
     this.metadataLog = metadataLog;
   }
 
