@@ -135,7 +135,7 @@ final class CompactionSimulationTest {
 
   private static long recordedSeed(CompactionBug bug) {
     return switch (bug) {
-      case GENERATION_IGNORED -> 458;
+      case GENERATION_IGNORED -> 2_520;
       case COMMIT_BEFORE_SYNC, ABORTED_RECORD_SUPERSEDES, PRODUCER_STATE_REPLAYED_FROM_OUTPUT -> 4;
       case GROUPS_OUT_OF_ORDER, TOMBSTONE_AGED_BY_ITS_TIMESTAMP -> 2;
       case NEWEST_EPOCH -> 3;
