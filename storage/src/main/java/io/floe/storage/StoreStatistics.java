@@ -1,6 +1,5 @@
 package io.floe.storage;
 
-
 /// What a store has done since it was opened.
 ///
 /// @param writtenBytes of all completed writes: data files, the tail journal and its growth

@@ -1,12 +1,11 @@
 package io.floe.http.metrics;
 
-import static io.floe.api.metrics.Metric.STORE_SYNC_DURATION_SECONDS;
-import static io.floe.api.metrics.Metric.STORE_WRITE_DURATION_SECONDS;
-import static io.floe.api.metrics.Metric.STORE_QUEUE_DURATION_SECONDS;
-import java.util.List;
 import static io.floe.api.metrics.Metric.APPENDS_REFUSED_TOTAL;
 import static io.floe.api.metrics.Metric.APPEND_DURATION_SECONDS;
 import static io.floe.api.metrics.Metric.PEER_SENT_BYTES_TOTAL;
+import static io.floe.api.metrics.Metric.STORE_QUEUE_DURATION_SECONDS;
+import static io.floe.api.metrics.Metric.STORE_SYNC_DURATION_SECONDS;
+import static io.floe.api.metrics.Metric.STORE_WRITE_DURATION_SECONDS;
 import static io.floe.api.metrics.Metric.STORE_WRITTEN_BYTES_TOTAL;
 import static io.floe.api.metrics.Metric.TOPIC_IN_BYTES_TOTAL;
 import static io.floe.api.metrics.Metric.TOPIC_IN_RECORDS_TOTAL;
@@ -36,6 +35,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
