@@ -43,6 +43,9 @@ public final class RepairShell implements RepairEffects {
   /// Whether it replaces a copy with bytes that went bad.
   boolean wasDamaged;
 
+  /// Whether the metadata lists no replica here, and the store had none.
+  private final boolean isNewReplica;
+
   public final RepairCore core;
   private List<StoredBatch> incoming = List.of();
 
@@ -73,6 +76,8 @@ public final class RepairShell implements RepairEffects {
     this.pull = pull;
     this.segment = segment;
     world = node.world;
+    isNewReplica =
+        !sealed.replicas().contains(node.replica()) && node.store().file(segment.id()) == null;
     core =
         new RepairCore(
             segment,
@@ -292,6 +297,9 @@ public final class RepairShell implements RepairEffects {
   @Override
   public void failed(String why) {
     if (pull == null) {
+      if (isNewReplica && !file().isSealed()) {
+        delete(); // As a node discards the separate file into which it copies.
+      }
       end(false);
     } else {
       world.after(
