@@ -1,5 +1,6 @@
 package io.floe.storage.format;
 
+import java.util.HashSet;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.StoreException;
 import io.floe.storage.io.AlignedMemory;
@@ -16,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// What the two files of a journal say of each segment, and how certain that is.
 ///
 /// The newest generation with a first frame has the end of every unsealed segment. The generation
-/// before it can only contribute images. What is lost there is therefore found as damage in the
-/// segments, and leaves no doubt about their ends.
+/// before it can only contribute images, and only to segments whose files depended on it then. What
+/// is lost there is therefore found as damage in the segments, and leaves no doubt about their ends.
 ///
 /// Thread-safety: none, except that any thread may ask for records and flags.
 public final class TailJournalReader {
@@ -42,8 +43,15 @@ public final class TailJournalReader {
   /// The last group that released each segment.
   private final Map<Long, Long> releases = new HashMap<>();
 
-  /// The generations with images that count, oldest first.
+  /// The generations whose records count, oldest first.
   private final List<JournalGeneration> generations = new ArrayList<>();
+
+  /// The segments whose files lacked bytes when the newest generation began. Earlier images of any
+  /// other segment may be stale: a recovery may have given their place to other batches.
+  private final Set<Long> inherited = new HashSet<>();
+
+  /// The generation that has those bytes, or null.
+  private @Nullable JournalGeneration previous;
 
   private final long generation;
   private final int currentFile;
@@ -51,7 +59,6 @@ public final class TailJournalReader {
   private final boolean isDamaged;
   private boolean hasGap;
   private long lastGroup;
-  private boolean needsPrevious;
 
   /// @throws StoreException UNSUPPORTED_VERSION for a record of an unknown kind
   public TailJournalReader(JournalFile zero, JournalFile one) throws StoreException, IOException {
@@ -71,9 +78,8 @@ public final class TailJournalReader {
       isAmbiguous = newest.isAmbiguous() || other.file.isGarbage(0);
       isDamaged = newest.isDamaged() || isAFileLost;
       take(newest);
-      // Any older generation is stale: a recovery may have given its offsets to other batches.
-      if (needsPrevious && other.number() == generation - 1) {
-        generations.addFirst(other);
+      if (!inherited.isEmpty() && other.number() == generation - 1) {
+        previous = other;
       }
     } else {
       // A crash tore the first frame, unless more frames follow.
@@ -99,8 +105,10 @@ public final class TailJournalReader {
           each,
           frame,
           (record, _) -> {
-            needsPrevious |= frame.block() == 0 && record.kind() == TailRecord.Kind.JOURNALED;
             long segment = record.spec().id().value();
+            if (frame.block() == 0 && !known.containsKey(segment) && isCarriedDirty(record)) {
+              inherited.add(segment);
+            }
             known.put(segment, new Known(record, filedPosition(known.get(segment), record)));
           },
           segment -> {
@@ -108,6 +116,11 @@ public final class TailJournalReader {
             known.remove(segment);
           });
     }
+  }
+
+  /// Whether a segment's first record in a generation says that its file lacks earlier bytes.
+  private static boolean isCarriedDirty(TailRecord first) {
+    return first.kind() == TailRecord.Kind.JOURNALED && first.imageBytes() == 0;
   }
 
   private static long filedPosition(@Nullable Known before, TailRecord record) {
@@ -154,10 +167,24 @@ public final class TailJournalReader {
 
   /// Shows the images that the data files may lack, in the order in which they were written.
   public void replay(ImageVisitor visitor) throws StoreException, IOException {
+    if (previous != null) {
+      replay(previous, inherited, visitor);
+    }
     for (JournalGeneration each : generations) {
-      for (JournalGeneration.Frame frame : each.frames) {
-        visit(each, frame, (record, image) -> replay(record, image, visitor), _ -> {});
-      }
+      replay(each, known.keySet(), visitor);
+    }
+  }
+
+  private void replay(JournalGeneration each, Set<Long> segments, ImageVisitor visitor)
+      throws StoreException, IOException {
+    RecordVisitor onRecord =
+        (record, image) -> {
+          if (segments.contains(record.spec().id().value())) {
+            replay(record, image, visitor);
+          }
+        };
+    for (JournalGeneration.Frame frame : each.frames) {
+      visit(each, frame, onRecord, _ -> {});
     }
   }
 

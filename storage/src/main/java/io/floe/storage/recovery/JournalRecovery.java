@@ -120,12 +120,15 @@ public final class JournalRecovery {
   }
 
   /// Returns the writer of the next generation, with files of at least `sizeBytes` if they fit.
+  ///
+  /// It skips a number, so that no later recovery takes images from the generation that was just
+  /// read: the files are synced, and batches that this recovery cut off must not return.
   public TailJournal nextGeneration(long sizeBytes) throws StoreException, IOException {
     return new TailJournal(
         incarnation,
         files,
         1 - journal.currentFile(),
-        journal.generation() + 1,
+        journal.generation() == 0 ? 1 : journal.generation() + 2,
         journal.lastGroup() + 1,
         grow(sizeBytes));
   }

@@ -1,5 +1,8 @@
 package io.floe.storage.format;
 
+import io.floe.storage.TestLog;
+import java.util.ArrayList;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.storage.StoreException;
@@ -9,7 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/// Which frames a loss of power may take.
+/// Which frames a loss of power may take, and which images count.
 class TailJournalReaderTest {
   private static final int FILE_BYTES = 64 << 10;
   private static final long STORE = 7;
@@ -27,9 +30,13 @@ class TailJournalReaderTest {
 
   private int write(boolean isSynced, int payloadBytes) {
     journal.begin(payloadBytes).position(payloadBytes);
+    return seal(isSynced);
+  }
+
+  private int seal(boolean isSynced) {
     MemorySegment frame = journal.seal();
     int position = (int) journal.framePosition();
-    files[0].put(position, frame.asByteBuffer(), 0, (int) frame.byteSize());
+    files[(int) (journal.generation() - 1) % 2].put(position, frame.asByteBuffer(), 0, (int) frame.byteSize());
     journal.written(frame.byteSize());
     if (isSynced) {
       journal.synced();
@@ -90,5 +97,38 @@ class TailJournalReaderTest {
     files[0].put(damaged + 100, (byte) 1);
     lose(incomplete + TailJournal.BLOCK_BYTES);
     assertThat(new TailJournalReader(file(0), file(1)).isAmbiguous()).isTrue();
+  }
+
+  /// Puts a record that ends at `position`, of a segment whose file has nothing synced.
+  private static void put(
+      ByteBuffer records, TailRecord.Kind kind, long segment, int position, int imageBytes) {
+    SegmentEnd end = new SegmentEnd(position, position, 0);
+    SegmentEnd from = kind == TailRecord.Kind.SYNCED ? end : new SegmentEnd(0, 0, 0);
+    TailRecord.putHeader(records, kind, TestLog.spec(segment), from, end, imageBytes);
+    records.put(new byte[imageBytes]);
+  }
+
+  /// After a recovery, 0.3.0 began the very next generation.
+  @Test
+  void replaysThePreviousGenerationOnlyIntoFilesThatDependedOnIt() throws Exception {
+    ByteBuffer records = journal.begin(4_000);
+    for (long segment = 1; segment <= 3; segment++) {
+      put(records, TailRecord.Kind.JOURNALED, segment, 500, 500);
+    }
+    seal(true);
+    journal.switchFiles();
+    records = journal.begin(4_000);
+    put(records, TailRecord.Kind.JOURNALED, 1, 500, 0);
+    // A recovery cut the second at 100, and all of the third.
+    put(records, TailRecord.Kind.SYNCED, 2, 100, 0);
+    put(records, TailRecord.Kind.JOURNALED, 2, 4_096, 0);
+    put(records, TailRecord.Kind.JOURNALED, 3, 70, 70);
+    seal(true);
+
+    List<String> images = new ArrayList<>();
+    new TailJournalReader(file(0), file(1))
+        .replay((spec, _, bytes) -> images.add(spec.id().value() + ": " + bytes.remaining()));
+
+    assertThat(images).containsExactly("1: 500", "3: 70");
   }
 }

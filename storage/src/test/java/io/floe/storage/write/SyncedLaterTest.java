@@ -1,5 +1,7 @@
 package io.floe.storage.write;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -391,6 +393,52 @@ class SyncedLaterTest {
       RecoveredSegment found = again.recovered().getFirst();
       assertThat(found.damaged()).isEmpty();
       assertThat(found.endOffset()).isGreaterThanOrEqualTo(101);
+    }
+  }
+
+  /// The journal of the first run has images of batches that recovery cut off. In the second run,
+  /// a batch of whole blocks bypasses the journal and takes their place in the file.
+  @ParameterizedTest
+  @CsvSource({"1, 1", "0, 1", "0, 0"})
+  void imagesFromBeforeARecoveryDoNotOverwriteLaterBatches(int kept, int smallBefore)
+      throws Exception {
+    SegmentSpec spec = spec(1, true);
+    FaultyIo first = faulty();
+    first.bootId("before");
+    try (SegmentStore store = openNeverIdle(first)) {
+      TestLog log = TestLog.open(store, spec);
+      appendOne(TestLog.open(store, spec(2, true)));
+      for (int i = 0; i < 6; i++) {
+        appendOne(log);
+      }
+      first.cutPower();
+    }
+    // One frame did not reach the disk, and those after it did.
+    try (FileChannel journal =
+        FileChannel.open(directory.resolve("store/tail-1.journal"), StandardOpenOption.WRITE)) {
+      journal.write(ByteBuffer.allocate(Disk.BLOCK_BYTES), (1L + kept) * Disk.BLOCK_BYTES);
+    }
+
+    long end;
+    FaultyIo second = sameBoot();
+    try (SegmentStore store = openNeverIdle(second)) {
+      assertThat(store.recovered().getFirst().endOffset()).isEqualTo(100 + kept);
+      TestLog log = TestLog.resume(store, spec);
+      for (int i = 0; i < smallBefore; i++) {
+        appendOne(log);
+      }
+      int overheadBytes = TestLog.batch(100_000, 7, 5).remaining() - 100_000;
+      log.append(TestLog.batch(25 * Disk.BLOCK_BYTES - overheadBytes, 7, 5));
+      log.awaitDurable();
+      log.segment().settle().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      end = log.reported();
+      second.cutPower();
+    }
+
+    try (SegmentStore store = openNeverIdle(sameBoot())) {
+      RecoveredSegment found = store.recovered().getFirst();
+      assertThat(found.damaged()).isEmpty();
+      assertThat(found.endOffset()).isEqualTo(end);
     }
   }
 
