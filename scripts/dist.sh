@@ -21,6 +21,9 @@ The archive holds a Java runtime made from this machine's JDK, so it runs on thi
 
   --out DIR    where to write both files (default: target/dist in the checkout)
 
+The archive has the JVM's startup cache, unless FLOE_NO_AOT=1 is set. Only the cache differs between
+two builds of the same sources with the same JDK.
+
 docs/operating/install.md says how to install the archive.
 END
 }
@@ -70,11 +73,24 @@ stage_generated_files() {
     "$CHECKOUT/tooling/distribution/src/main/licenses" "$1" "$2"
 }
 
+# Prints the modification time of all files in the archive.
+archive_timestamp() {
+  sed -n 's|.*<project.build.outputTimestamp>\(.*\)</.*|\1|p' "$CHECKOUT/pom.xml"
+}
+
+# Makes the startup caches of the archive in directory $1. They fit only its runtime, and jars
+# with the same modification times.
+stage_startup_caches() {
+  local log=$WORK_DIR/dist-aot.log
+  touch --date="$(archive_timestamp)" -- "$1"/lib/*.jar
+  train "$1" "$1/runtime" "$(absolute_class_path "$1" "$1/lib/classpath")" "$1/lib" "$log" ||
+    fail "the run that trains the startup cache failed; its log is in $log" \
+      "FLOE_NO_AOT=1 builds an archive without the cache"
+}
+
 # Writes folder $2 of directory $1 to standard output, the same bytes for the same files.
 pack() {
-  local timestamp
-  timestamp=$(sed -n 's|.*<project.build.outputTimestamp>\(.*\)</.*|\1|p' "$CHECKOUT/pom.xml")
-  tar --create --directory "$1" --format=gnu --sort=name --mtime="$timestamp" \
+  tar --create --directory "$1" --format=gnu --sort=name --mtime="$(archive_timestamp)" \
     --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX,a-s -- "$2" | gzip --no-name
 }
 
@@ -94,6 +110,7 @@ command_dist() {
   [[ $out == /* ]] || out=$PWD/$out
   { mkdir -p -- "$out" && [[ -w $out ]]; } 2>/dev/null || fail "--out ${out@Q} is not a writable directory"
   find_jdk
+  [[ ${FLOE_NO_AOT:-0} == 1 ]] || ensure_liburing
   build_if_stale
   # No build may change the jars meanwhile. With FLOE_NO_BUILD=1 the caller may hold the lock.
   [[ ${FLOE_NO_BUILD:-0} == 1 ]] || lock_build
@@ -109,6 +126,7 @@ command_dist() {
   stage_files "$dist_stage/floe-$version" "$version"
   stage_runtime "$dist_stage/floe-$version/runtime"
   stage_generated_files "$dist_stage/floe-$version" "$version"
+  [[ ${FLOE_NO_AOT:-0} == 1 ]] || stage_startup_caches "$dist_stage/floe-$version"
   pack "$dist_stage" "floe-$version" >"$dist_partial"
   mv -- "$dist_partial" "$out/$archive"
   (cd -- "$out" && sha256sum -- "$archive" >"$archive.sha256")

@@ -39,6 +39,23 @@ absolute_class_path() {
   printf '%s' "${line//lib\//"$1/lib/"}"
 }
 
+# Adds this command's startup cache from directory $1 to LAUNCHER_OPTIONS, if there is one.
+use_startup_cache() {
+  # The JVM loads all of a cache when it starts, so clients have a smaller one of their own.
+  local cache=$1/client.aot
+  case $COMMAND_NAME in
+    start) cache=$1/floe.aot ;;
+    demo | bench) return 0 ;;
+  esac
+  # The JVM refuses to start with a cache and another option about class data.
+  local others='-Xshare|-XX:(Shared(Archive|ClassList)File|DumpLoadedClassList|ArchiveClassesAtExit|AOTCache|AOTConfiguration)'
+  [[ ! "${FLOE_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" =~ $others ]] || return 0
+  if [[ ${FLOE_NO_AOT:-0} != 1 && -f $cache ]]; then
+    # The JVM checks the cache and goes on without it when it does not fit; no need to say so.
+    LAUNCHER_OPTIONS+=("-XX:AOTCache=$cache" "-Xlog:aot*=off" "-Xlog:cds*=off")
+  fi
+}
+
 # Runs the floe command with class path $1; never returns.
 run_java() {
   local class_path=$1 options=()

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Creates and chooses the JVM's ahead-of-time caches.
+# Creates the JVM's ahead-of-time caches: floe.aot for nodes, and client.aot for the other commands.
 # Sourced by ../floe.
 
 # Whether the JVM's startup cache is newer than every jar that it was made from.
@@ -8,71 +8,51 @@ has_aot_cache() {
     [[ -z $(find "$DIST_DIR/lib" "$CHECKOUT/cli/target/floe-cli.jar" -type f -newer "$DIST_DIR/floe.aot" -print -quit) ]]
 }
 
-# Adds the cache for this command to LAUNCHER_OPTIONS, if there is a current one.
-choose_aot_cache() {
-  # The JVM loads all of a cache when it starts, so clients have a smaller one of their own.
-  local cache
-  case $COMMAND_NAME in
-    start) cache=$DIST_DIR/floe.aot ;;
-    demo | bench) return 0 ;;
-    *) cache=$DIST_DIR/client.aot ;;
-  esac
-  if [[ ${FLOE_NO_AOT:-0} != 1 && $cache -nt $CHECKOUT/cli/target/floe-cli.jar ]]; then
-    # The JVM checks the cache and goes on without it when it does not fit; no need to say so.
-    LAUNCHER_OPTIONS+=("-XX:AOTCache=$cache" "-Xlog:aot*=off" "-Xlog:cds*=off")
-  fi
+# Both caches are made together, so this stands for the other one too.
+is_client_cache_current() {
+  [[ $DIST_DIR/client.aot -nt $CHECKOUT/cli/target/floe-cli.jar ]]
 }
 
-# Scrapes the node on port $1 of loopback, so that the cache holds the classes of a scrape.
-request_metrics() (
-  exec 3<>"/dev/tcp/127.0.0.1/$1" || exit
-  printf 'GET /metrics HTTP/1.0\r\n\r\n' >&3
-  while read -r -t 10 _ <&3; do :; done
-)
+# Replaces this shell with the training run, which writes both caches into the present directory.
+# The arguments are those of `train`.
+exec_training() {
+  # The user's settings are for real nodes, and may name a real bucket or cluster.
+  unset "${!FLOE_@}"
+  # The JVM that assembles a cache reads this. Cached machine code would fit only this CPU.
+  export JDK_AOT_VM_OPTIONS='-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:TieredStopAtLevel=1'
+  FLOE_HOME=$1 FLOE_JAVA_HOME=$2 FLOE_NO_BUILD=1 FLOE_NO_INSTALL=1 FLOE_NO_AOT=1 \
+    exec "$2/bin/java" "@$1/config/jvm.options" -XX:AOTCacheOutput=floe.aot "-Xlog:aot*=off" -cp "$3" \
+    io.floe.cli.start.TrainingRun "$PWD" '-XX:AOTCacheOutput=client.aot -Xlog:aot*=off'
+}
 
-# Creates the JVM's startup caches by running a node in an empty directory, and a client of it.
-# A cache halves the CPU time of a start. If this fails, there is no cache and no error.
+# Makes the caches for the Floe in directory $1, with the runtime $2 and the class path $3. Puts them
+# into directory $4, and the log into file $5.
+train() {
+  local directory pid name status=0
+  directory=$(mktemp -d 2>/dev/null || mktemp -d "$WORK_DIR/aot.XXXXXX") || return
+  (cd -- "$directory" && exec_training "$@") >"$5" 2>&1 </dev/null 8>&- 9>&- &
+  pid=$!
+  trap 'kill "$pid" 2>/dev/null || true; wait "$pid" || true; rm -rf -- "$directory"; exit 130' INT TERM
+  wait "$pid" || status=1
+  # A cache gets its name only when it is whole.
+  for name in floe.aot client.aot; do
+    [[ $status == 0 ]] && mv -- "$directory/$name" "$4/$name.new" && mv -- "$4/$name.new" "$4/$name" || status=1
+  done 2>>"$5"
+  trap - INT TERM
+  rm -rf -- "$directory"
+  return "$status"
+}
+
+# Creates the caches of this checkout. If that fails, there are none, and that is no error.
 make_aot_cache() {
   [[ ${FLOE_NO_AOT:-0} != 1 ]] || return 0
-  local directory cache=$DIST_DIR/floe.aot client=$DIST_DIR/client.aot ready pid i
   mkdir -p -- "$WORK_DIR"
   # Process tests in two JVMs ask for it at the same time.
   exec 8>"$WORK_DIR/aot.lock"
   ! command -v flock >/dev/null || flock 8
-  if has_aot_cache; then
-    exec 8>&-
-    return 0
+  if ! has_aot_cache; then
+    rm -f -- "$DIST_DIR"/{floe,client}.aot
+    train "$CHECKOUT" "$FOUND_JDK" "$(packaged_class_path)" "$DIST_DIR" "$WORK_DIR/aot.log" || true
   fi
-  rm -f -- "$cache" "$client"
-  directory=$(mktemp -d 2>/dev/null || mktemp -d "$WORK_DIR/aot.XXXXXX") || return 0
-  "$FOUND_JDK/bin/java" "@$CHECKOUT/config/jvm.options" "-XX:AOTCacheOutput=$cache.new" \
-    "-Xlog:aot*=off" "-Xlog:cds*=off" -cp "$(packaged_class_path)" io.floe.cli.Floe start \
-    --data-dir "$directory/data" --kafka 127.0.0.1:0 --http 127.0.0.1:0 --cluster 127.0.0.1:0 \
-    >"$directory/out" 2>"$WORK_DIR/aot.log" </dev/null 8>&- 9>&- &
-  pid=$!
-  trap 'kill -KILL "$pid" 2>/dev/null || true; rm -rf -- "$directory" "$cache.new" "$client.new"; exit 130' INT TERM
-  for ((i = 0; i < 600; i++)); do
-    ! grep -qs READY "$directory/out" || break
-    kill -0 "$pid" 2>/dev/null || break
-    sleep 0.1
-  done
-  ready=$(cat -- "$directory/out")
-  if [[ $ready =~ \"http\":\"127.0.0.1:([0-9]+)\" ]]; then
-    request_metrics "${BASH_REMATCH[1]}" >/dev/null 2>&1 || true
-  fi
-  if [[ $ready =~ \"kafka\":\"([^\"]+)\" ]]; then
-    if "$FOUND_JDK/bin/java" "@$CHECKOUT/config/jvm.options" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
-      "-XX:AOTCacheOutput=$client.new" "-Xlog:aot*=off" "-Xlog:cds*=off" -cp "$(packaged_class_path)" \
-      io.floe.cli.Floe topic list --bootstrap "${BASH_REMATCH[1]}" >>"$WORK_DIR/aot.log" 2>&1 \
-      </dev/null 8>&- 9>&-; then
-      mv -- "$client.new" "$client"
-    fi
-  fi
-  kill -TERM "$pid" 2>/dev/null || true
-  if wait "$pid" && [[ -f $cache.new ]]; then
-    mv -- "$cache.new" "$cache"
-  fi
-  trap - INT TERM
-  rm -rf -- "$directory" "$cache.new" "$cache.new.config" "$client.new" "$client.new.config"
   exec 8>&-
 }

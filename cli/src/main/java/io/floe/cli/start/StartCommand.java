@@ -143,7 +143,7 @@ public final class StartCommand implements Callable<Integer> {
     }
   }
 
-  private static HttpServer startHttp(ServerSettings settings, Diagnostics diagnostics) {
+  static HttpServer startHttp(ServerSettings settings, Diagnostics diagnostics) {
     try {
       return HttpServer.start(HttpSettings.of(settings.config()), diagnostics);
     } catch (ListenException e) {
