@@ -3,6 +3,8 @@ package io.floe.storage.engine;
 import io.floe.model.SegmentId;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.StoreException;
+import io.floe.storage.files.GroupedTasks;
+import io.floe.storage.files.GroupedTasks.Member;
 import io.floe.storage.files.MaintenanceThread;
 import io.floe.storage.files.SegmentCreator;
 import io.floe.storage.format.SegmentFooter;
@@ -15,13 +17,19 @@ import io.floe.storage.read.TailCache;
 import io.floe.storage.recovery.FenceTable;
 import io.floe.storage.recovery.MarkTable;
 import io.floe.storage.write.Disk;
+import io.floe.storage.write.FileReplacements;
 import io.floe.storage.write.HeldSegments;
 import io.floe.storage.write.SegmentTail;
 import io.floe.storage.write.StoreThread;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +44,15 @@ import org.slf4j.LoggerFactory;
 final class ReplicaInstaller {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaInstaller.class);
 
+  /// A group keeps a file and a footer open for each member.
+  private static final int GROUP_MAX = 32;
+
+  private record Request(SegmentFooter footer, StorageFile file) {
+    SegmentId id() {
+      return footer.spec().id();
+    }
+  }
+
   private final StoreLayout layout;
   private final Disk disk;
   private final StoreThread thread;
@@ -48,6 +65,7 @@ final class ReplicaInstaller {
   private final FenceTable fences;
   private final Runnable pruneWhenIdle;
   private final ChunkPool pool;
+  private final GroupedTasks<Request> installs;
   private final Set<SegmentId> inProgress = ConcurrentHashMap.newKeySet();
 
   /// Copies in progress whose segment has been deleted. Maintenance thread only.
@@ -76,6 +94,7 @@ final class ReplicaInstaller {
     this.fences = fences;
     this.pruneWhenIdle = pruneWhenIdle;
     this.pool = pool;
+    installs = new GroupedTasks<>(maintenance, GROUP_MAX, this::install);
   }
 
   IncomingReplica begin(SegmentSpec spec, int indexIntervalBytes) {
@@ -125,13 +144,36 @@ final class ReplicaInstaller {
 
   /// Installs a replica whose bytes are all written. It may be called again after NO_SPACE.
   CompletableFuture<Void> install(SegmentFooter footer, StorageFile file) {
-    return maintenance.submit(() -> installNow(footer, file));
+    return installs.submit(footer.spec().id(), new Request(footer, file));
   }
 
-  private void installNow(SegmentFooter footer, StorageFile file)
-      throws StoreException, IOException {
+  /// The replicas take each step together, and share its syncs.
+  private void install(List<Member<Request>> group) throws StoreException, IOException {
     thread.throwIfFailed();
-    SegmentId id = footer.spec().id();
+    List<Member<Request>> going = new ArrayList<>(group);
+    going.removeIf(each -> !each.attempt(() -> requireWanted(each.request().id())));
+    syncFiles(going);
+    // The data's name first: without it, the new footer would be applied to the old replica.
+    syncDirectories(going);
+    List<SegmentId> leaving = going.stream().map(each -> each.request().id()).toList();
+    leaving.forEach(held::beginLeaving);
+    try {
+      writeFooters(going);
+      syncDirectories(going);
+      try {
+        replaceReplicas(going);
+      } catch (StoreException | IOException | RuntimeException e) {
+        // The new replicas count on disk but not in memory. Only recovery reconciles the two.
+        fail(new StoreException(StoreException.Category.FAILED, String.valueOf(e.getMessage()), e));
+        throw e;
+      }
+    } finally {
+      leaving.forEach(held::endLeaving);
+    }
+    going.forEach(each -> inProgress.remove(each.request().id()));
+  }
+
+  private void requireWanted(SegmentId id) throws StoreException {
     if (deletedMeanwhile.contains(id)) {
       throw new StoreException(
           StoreException.Category.IO, "segment " + id + " was deleted while it was being copied");
@@ -141,46 +183,70 @@ final class ReplicaInstaller {
           StoreException.Category.IO,
           "segment " + id + " was deleted here and a reader still needs its file; try again later");
     }
-    Path directory = layout.segmentDirectory(id);
-    disk.sync(file);
-    // The data's name first: without it, the new footer would be applied to the old replica.
-    disk.syncDirectory(directory);
-    held.beginLeaving(id);
-    try {
-      disk.replace(layout.copied(id), footer.encode());
-      disk.syncDirectory(directory);
-      disk.io().close(file);
-      try {
-        replaceReplica(footer, directory);
-      } catch (StoreException | IOException | RuntimeException e) {
-        // The new replica counts on disk but not in memory. Only recovery reconciles the two.
-        fail(new StoreException(StoreException.Category.FAILED, String.valueOf(e.getMessage()), e));
-        throw e;
-      }
-    } finally {
-      held.endLeaving(id);
-    }
-    inProgress.remove(id);
-    LOG.atDebug()
-        .addKeyValue("segment", id)
-        .addKeyValue("offset", footer.endOffset())
-        .log("installed a copied replica");
   }
 
-  private void replaceReplica(SegmentFooter footer, Path directory)
-      throws StoreException, IOException {
-    SegmentId id = footer.spec().id();
-    SegmentTail tail = held.tail(id);
-    if (tail != null) {
-      closer.discard(tail);
+  /// A failed sync fails the store, and so the whole group.
+  private void syncFiles(List<Member<Request>> going) throws StoreException {
+    List<CompletableFuture<Integer>> syncs =
+        going.stream().map(each -> disk.startSync(each.request().file)).toList();
+    for (int i = 0; i < syncs.size(); i++) {
+      Disk.check("sync", going.get(i).request().file, 0, Disk.await(syncs.get(i)));
     }
-    disk.rename(layout.copy(id), layout.log(id));
-    disk.syncDirectory(directory);
-    marks.clearIfSpace(id);
-    // Not synced: if a power loss brings `.copied` back, recovery repeats this rename.
-    disk.rename(layout.copied(id), layout.footer(id));
-    Disk.truncate(layout.log(id), footer.sizeBytes());
-    Disk.awaitValue(closer.release(id));
+  }
+
+  private void syncDirectories(List<Member<Request>> going) throws StoreException {
+    for (Path directory :
+        going.stream()
+            .map(each -> layout.segmentDirectory(each.request().id()))
+            .distinct()
+            .toList()) {
+      disk.syncDirectory(directory);
+    }
+  }
+
+  /// Removes the members whose footer could not be written.
+  private void writeFooters(List<Member<Request>> going) {
+    FileReplacements files = new FileReplacements(disk);
+    Map<SegmentId, FileReplacements.Replacement> written = new HashMap<>();
+    for (Member<Request> each : going) {
+      SegmentId id = each.request().id();
+      each.attempt(
+          () -> written.put(id, files.add(layout.copied(id), each.request().footer.encode())));
+    }
+    files.finish();
+    going.removeIf(
+        each ->
+            !each.attempt(() -> Objects.requireNonNull(written.get(each.request().id())).check()));
+  }
+
+  private void replaceReplicas(List<Member<Request>> going) throws StoreException, IOException {
+    List<Request> requests = going.stream().map(Member::request).toList();
+    for (Request each : requests) {
+      disk.io().close(each.file);
+      SegmentTail tail = held.tail(each.id());
+      if (tail != null) {
+        closer.discard(tail);
+      }
+      disk.rename(layout.copy(each.id()), layout.log(each.id()));
+    }
+    syncDirectories(going);
+    for (Request each : requests) {
+      marks.clearIfSpace(each.id());
+      // Not synced: if a power loss brings `.copied` back, recovery repeats this rename.
+      disk.rename(layout.copied(each.id()), layout.footer(each.id()));
+      Disk.truncate(layout.log(each.id()), each.footer.sizeBytes());
+    }
+    for (CompletableFuture<Void> release :
+        requests.stream().map(each -> closer.release(each.id())).toList()) {
+      Disk.awaitValue(release);
+    }
+    for (Request each : requests) {
+      publish(each.footer);
+    }
+  }
+
+  private void publish(SegmentFooter footer) throws StoreException {
+    SegmentId id = footer.spec().id();
     StoredSegment fresh = new StoredSegment(id, layout.log(id), new TailCache(pool));
     fresh.becomeSealed();
     StoredSegment old = held.replace(fresh);
@@ -193,6 +259,10 @@ final class ReplicaInstaller {
     if (fences.remove(id)) {
       pruneWhenIdle.run();
     }
+    LOG.atDebug()
+        .addKeyValue("segment", id)
+        .addKeyValue("offset", footer.endOffset())
+        .log("installed a copied replica");
   }
 
   /// Closes the file if there is one and removes it.

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
+import io.floe.model.batch.ChainDigest;
+import io.floe.storage.BatchRun;
 import io.floe.storage.FenceRequest;
 import io.floe.storage.MemoryDirectory;
+import io.floe.storage.SegmentCopy;
+import io.floe.storage.SegmentSpec;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
@@ -19,6 +23,7 @@ import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.ForwardingIo;
 import io.floe.testsupport.disk.PowerLoss;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +40,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Seals and deletions that wait for the maintenance thread together share their syncs.
+/// Seals, deletions and installs of copies that wait for the maintenance thread together share
+/// their syncs.
 class GroupedSealsTest {
   private static final StoreTuning TUNING = new StoreTuning(64 << 10, 30_000_000_000L, 16);
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -353,5 +359,55 @@ class GroupedSealsTest {
       }
     }
     return !areReported.contains(false);
+  }
+
+  @Test
+  void copiesAreInstalledTogetherAndOneWithoutSpaceFailsAlone() throws Exception {
+    int overheadBytes = TestLog.batch(4_000, 1, 1_000).remaining() - 4_000;
+    // Of a whole block, so that nothing is left to write when a copy is finished.
+    ByteBuffer batch = TestLog.stamped(TestLog.batch(4_096 - overheadBytes, 1, 1_000), BASE);
+    Steps io = new Steps(FileChannelIo.create(16));
+    try (SegmentStore store = open(directory, io)) {
+      List<SegmentCopy> copies = new ArrayList<>();
+      for (int id = 1; id <= SEGMENTS; id++) {
+        copies.add(store.beginCopy(TestLog.spec(id)));
+        copies.getLast().append(batch.duplicate()).toCompletableFuture().join();
+      }
+      io.hold(store);
+      io.fileWithoutSpace = "2.copied.tmp";
+      List<CompletableFuture<Void>> installs =
+          copies.stream().map(each -> finish(each, batch)).toList();
+      io.release();
+
+      assertDone(List.of(installs.get(0), installs.get(2)));
+      assertThat(installs.get(1)).isCompletedExceptionally();
+      assertThat(io.seen)
+          .filteredOn(step -> step.matches("(sync|rename) (00|\\d\\.(copy|copied|log|footer))"))
+          .containsExactly(
+              "sync 1.copy",
+              "sync 2.copy",
+              "sync 3.copy",
+              "sync 00",
+              "rename 1.copied",
+              "rename 3.copied",
+              "sync 00",
+              "rename 1.log",
+              "rename 3.log",
+              "sync 00",
+              "rename 1.footer",
+              "rename 3.footer");
+      assertThat(store.holds(new SegmentId(2))).isFalse();
+
+      io.fileWithoutSpace = "";
+      assertDone(List.of(finish(copies.get(1), batch)));
+      assertThat(store.holds(new SegmentId(2))).isTrue();
+    }
+  }
+
+  private static CompletableFuture<Void> finish(SegmentCopy copy, ByteBuffer batch) {
+    SegmentSpec spec = copy.spec();
+    long start = ChainDigest.start(spec.id().value());
+    long digest = BatchRun.verify(batch, BASE, spec.epoch(), false, start).digest();
+    return copy.finish(END, digest, TestLog.TABLE).toCompletableFuture();
   }
 }

@@ -1,15 +1,15 @@
 package io.floe.storage.format;
 
-import io.floe.storage.TestLog;
-import java.util.ArrayList;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.storage.StoreException;
+import io.floe.storage.TestLog;
 import io.floe.storage.io.StorageFile;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Which frames a loss of power may take, and which images count.
@@ -36,7 +36,8 @@ class TailJournalReaderTest {
   private int seal(boolean isSynced) {
     MemorySegment frame = journal.seal();
     int position = (int) journal.framePosition();
-    files[(int) (journal.generation() - 1) % 2].put(position, frame.asByteBuffer(), 0, (int) frame.byteSize());
+    files[(int) (journal.generation() - 1) % 2].put(
+        position, frame.asByteBuffer(), 0, (int) frame.byteSize());
     journal.written(frame.byteSize());
     if (isSynced) {
       journal.synced();

@@ -1,7 +1,5 @@
 package io.floe.storage.write;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -55,6 +53,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Segments whose batches are reported when they are written: what a killed process and what a loss
 /// of power leave of them, beside segments that are synced first.
@@ -396,8 +396,8 @@ class SyncedLaterTest {
     }
   }
 
-  /// The journal of the first run has images of batches that recovery cut off. In the second run,
-  /// a batch of whole blocks bypasses the journal and takes their place in the file.
+  /// The journal of the first run has images of batches that recovery cut off. In the second run, a
+  /// batch of whole blocks bypasses the journal and takes their place in the file.
   @ParameterizedTest
   @CsvSource({"1, 1", "0, 1", "0, 0"})
   void imagesFromBeforeARecoveryDoNotOverwriteLaterBatches(int kept, int smallBefore)
