@@ -11,8 +11,10 @@ import io.floe.storage.RecoveredSegment;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -26,8 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Writes the footers of sealed segments and deletes segments, in the background: those that this
-/// life of the process rolls, and those that a former life left without a footer, one after
-/// another.
+/// life of the process rolls, and those that a former life left without a footer, a few at a time.
 ///
 /// Nothing waits for a footer but the next start, which would find the same segments again. So a
 /// full disk is no reason to stop: the footer is tried again until there is space.
@@ -36,6 +37,9 @@ import org.slf4j.LoggerFactory;
 public final class Footers implements Finishing {
   private static final Logger LOG = LoggerFactory.getLogger(Footers.class);
   private static final Duration RETRY = Duration.ofSeconds(1);
+
+  /// So many recovered segments are sealed together, and share their syncs.
+  private static final int RECOVERED_AT_ONCE = 16;
 
   private final SegmentStore store;
   private final Executor mayBlock;
@@ -220,25 +224,32 @@ public final class Footers implements Finishing {
       LOG.atInfo().addKeyValue("segments", count).log("startup recovery wrote the missing footers");
       return;
     }
-    StartupRecovery.Finish finish = left.next();
-    SegmentId segment = finish.segment();
+    List<CompletableFuture<?>> group = new ArrayList<>();
+    while (left.hasNext() && group.size() < RECOVERED_AT_ONCE) {
+      group.add(finishRecovered(left.next()).toCompletableFuture());
+    }
     var _ =
-        tableAtEnd(finish)
-            .thenCompose(table -> sealed(segment, finish.endOffset(), table.encode()))
-            .whenCompleteAsync(
-                (done, failure) -> {
-                  // Retention or compaction may have deleted it meanwhile.
-                  if (failure == null || (!isStopped && !store.holds(segment))) {
-                    tables.remove(segment);
-                  } else if (!isStopped) {
-                    LOG.atError()
-                        .addKeyValue("segment", segment)
-                        .addKeyValue("cause", cause(failure).toString())
-                        .log("a recovered segment has no footer yet; the next start tries again");
-                  }
-                  finishNext(left, count);
-                },
-                mayBlock);
+        CompletableFuture.allOf(group.toArray(CompletableFuture[]::new))
+            .whenCompleteAsync((_, _) -> finishNext(left, count), mayBlock);
+  }
+
+  private CompletionStage<?> finishRecovered(StartupRecovery.Finish finish) {
+    SegmentId segment = finish.segment();
+    return tableAtEnd(finish)
+        .thenCompose(table -> sealed(segment, finish.endOffset(), table.encode()))
+        .whenCompleteAsync(
+            (done, failure) -> {
+              // Retention or compaction may have deleted it meanwhile.
+              if (failure == null || (!isStopped && !store.holds(segment))) {
+                tables.remove(segment);
+              } else if (!isStopped) {
+                LOG.atError()
+                    .addKeyValue("segment", segment)
+                    .addKeyValue("cause", cause(failure).toString())
+                    .log("a recovered segment has no footer yet; the next start tries again");
+              }
+            },
+            mayBlock);
   }
 
   private CompletionStage<ProducerState> tableAtEnd(StartupRecovery.Finish finish) {

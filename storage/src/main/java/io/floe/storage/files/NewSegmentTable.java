@@ -5,11 +5,12 @@ import io.floe.storage.StoreException;
 import io.floe.storage.format.NewSegments;
 import io.floe.storage.format.StoreLayout;
 import io.floe.storage.write.Disk;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,8 @@ public final class NewSegmentTable implements MaintenanceThread.Duty {
   /// The segments that the file may have.
   private final Set<SegmentId> saved = new HashSet<>();
 
-  private long savedNanos = System.nanoTime();
+  /// When [#saved] last had no removed segment, or was pruned.
+  private long exactNanos = System.nanoTime();
 
   public NewSegmentTable(StoreLayout layout, Disk disk) {
     this.layout = layout;
@@ -46,18 +48,20 @@ public final class NewSegmentTable implements MaintenanceThread.Duty {
 
   /// Makes descriptors durable. Returns false if the table has no room for them.
   synchronized boolean tryAdd(Map<SegmentId, byte[]> added) throws StoreException {
-    if (sizeBytes(descriptors) + sizeBytes(added) > SIZE_BYTES_MAX) {
+    List<byte[]> all = new ArrayList<>(added.values());
+    descriptors.forEach(
+        (id, descriptor) -> {
+          if (!added.containsKey(id)) {
+            all.add(descriptor);
+          }
+        });
+    if (all.stream().mapToLong(each -> each.length).sum() > SIZE_BYTES_MAX) {
       return false;
     }
-    Map<SegmentId, byte[]> all = new TreeMap<>(descriptors);
-    all.putAll(added);
+    saved.addAll(added.keySet());
     save(all);
     descriptors.putAll(added);
     return true;
-  }
-
-  private static long sizeBytes(Map<SegmentId, byte[]> table) {
-    return table.values().stream().mapToLong(each -> each.length).sum();
   }
 
   /// The segment has a descriptor file now, or needs none. The table's file keeps it for a while.
@@ -74,7 +78,9 @@ public final class NewSegmentTable implements MaintenanceThread.Duty {
   public synchronized void prune() throws StoreException {
     try {
       if (saved.size() > descriptors.size()) {
-        save(new TreeMap<>(descriptors));
+        Map<SegmentId, byte[]> kept = new HashMap<>(descriptors);
+        save(List.copyOf(kept.values()));
+        saved.retainAll(kept.keySet());
       }
     } catch (StoreException e) {
       if (e.category() != StoreException.Category.NO_SPACE) {
@@ -83,21 +89,21 @@ public final class NewSegmentTable implements MaintenanceThread.Duty {
     }
   }
 
-  private void save(Map<SegmentId, byte[]> all) throws StoreException {
-    savedNanos = System.nanoTime();
-    saved.addAll(all.keySet());
+  private void save(List<byte[]> all) throws StoreException {
     if (all.isEmpty()) {
       disk.delete(layout.newSegments());
     } else {
-      disk.replace(layout.newSegments(), new NewSegments(List.copyOf(all.values())).encode());
+      disk.replace(layout.newSegments(), new NewSegments(all).encode());
     }
     disk.syncDirectory(layout.directory());
-    saved.retainAll(all.keySet());
   }
 
   @Override
   public synchronized void poll() throws StoreException {
-    if (System.nanoTime() - savedNanos > PRUNE_NANOS) {
+    if (saved.size() == descriptors.size()) {
+      exactNanos = System.nanoTime();
+    } else if (System.nanoTime() - exactNanos > PRUNE_NANOS) {
+      exactNanos = System.nanoTime();
       prune();
     }
   }

@@ -47,9 +47,14 @@ public final class ByteWindow {
   private int length;
 
   public ByteWindow(Source source, int sizeBytes, List<Overlay> overlays) {
+    this(source, AlignedMemory.allocate(Arena.ofAuto(), sizeBytes), overlays);
+  }
+
+  /// @param memory whole, aligned blocks; the window uses them until it is dropped
+  public ByteWindow(Source source, MemorySegment memory, List<Overlay> overlays) {
     this.source = source;
     this.overlays = overlays;
-    this.memory = AlignedMemory.allocate(Arena.ofAuto(), sizeBytes);
+    this.memory = memory;
     this.bytes = memory.asByteBuffer();
   }
 

@@ -1,6 +1,5 @@
 package io.floe.storage.format;
 
-import java.util.HashSet;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.StoreException;
 import io.floe.storage.io.AlignedMemory;
@@ -8,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The newest generation with a first frame has the end of every unsealed segment. The generation
 /// before it can only contribute images, and only to segments whose files depended on it then. What
-/// is lost there is therefore found as damage in the segments, and leaves no doubt about their ends.
+/// is lost there is therefore found as damage in the segments, and leaves no doubt about their
+/// ends.
 ///
 /// Thread-safety: none, except that any thread may ask for records and flags.
 public final class TailJournalReader {

@@ -21,6 +21,8 @@ import io.floe.storage.io.StorageIo;
 import io.floe.storage.write.Disk;
 import io.floe.storage.write.SegmentTail;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,6 +69,10 @@ final class SegmentVerifier {
 
   /// The idle ones; each serves one file at a time.
   private final Queue<ReadAhead> readAheads = new ConcurrentLinkedQueue<>();
+
+  /// The idle memory of windows. Allocating it for each of thousands of segments forces
+  /// collections.
+  private final Queue<MemorySegment> windows = new ConcurrentLinkedQueue<>();
 
   /// @param descriptors the segments that have a descriptor file
   /// @param logs the segments that have a data file
@@ -154,7 +160,7 @@ final class SegmentVerifier {
     }
     SparseIndex known = last == null ? null : known(last);
     if (known != null) {
-      try (OpenLog log = new OpenLog(disk, readAheads, layout.log(id))) {
+      try (OpenLog log = new OpenLog(layout.log(id))) {
         Verification verification = new Verification(descriptor, last, log, known);
         if (verification.matchesCheckpoint()) {
           return verification.run();
@@ -164,7 +170,7 @@ final class SegmentVerifier {
           .addKeyValue("segment", id)
           .log("segment does not match the checkpoint; reading all of it");
     }
-    try (OpenLog log = new OpenLog(disk, readAheads, layout.log(id))) {
+    try (OpenLog log = new OpenLog(layout.log(id))) {
       return new Verification(descriptor, last, log, new SparseIndex()).run();
     }
   }
@@ -227,16 +233,16 @@ final class SegmentVerifier {
   }
 
   /// A data file, open for reading past the page cache.
-  private static final class OpenLog implements AutoCloseable {
-    private final Disk disk;
-    private final Queue<ReadAhead> idle;
+  private final class OpenLog implements AutoCloseable {
     private final StorageFile file;
+    private final MemorySegment window;
     private @Nullable ReadAhead readAhead;
     private final RetriedReads reads;
 
-    OpenLog(Disk disk, Queue<ReadAhead> idle, Path path) throws StoreException {
-      this.disk = disk;
-      this.idle = idle;
+    OpenLog(Path path) throws StoreException {
+      MemorySegment idle = windows.poll();
+      this.window =
+          idle != null ? idle : AlignedMemory.allocate(Arena.ofAuto(), SegmentScan.WINDOW_BYTES);
       this.file = disk.openBlocks(path, StorageIo.Mode.WRITE);
       this.reads = new RetriedReads(disk, file);
     }
@@ -256,7 +262,7 @@ final class SegmentVerifier {
       if (to - from <= SegmentScan.WINDOW_BYTES) {
         return (position, target) -> disk.read(file, position, target);
       }
-      ReadAhead taken = idle.poll();
+      ReadAhead taken = readAheads.poll();
       ReadAhead own = taken != null ? taken : new ReadAhead(disk);
       readAhead = own;
       return (position, target) -> own.read(file, position, target, to);
@@ -267,8 +273,9 @@ final class SegmentVerifier {
       ReadAhead own = readAhead;
       if (own != null) {
         own.end();
-        idle.add(own);
+        readAheads.add(own);
       }
+      windows.add(window);
       disk.io().close(file);
     }
   }
@@ -302,7 +309,9 @@ final class SegmentVerifier {
       long from =
           known.size() == 0 ? 0 : AlignedMemory.roundDown(lastKnown().position(), Disk.BLOCK_BYTES);
       long to = Math.max(from, wantedEnd());
-      this.window = new ByteWindow(log.source(from, to), windowBytes(to - from), List.of());
+      this.window =
+          new ByteWindow(
+              log.source(from, to), log.window.asSlice(0, windowBytes(to - from)), List.of());
       this.scan =
           new SegmentScan(
               window, last == null ? 0 : last.end().position(), spec, indexIntervalBytes);
