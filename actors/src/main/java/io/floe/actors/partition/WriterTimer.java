@@ -3,9 +3,9 @@ package io.floe.actors.partition;
 import io.floe.actors.dispatch.DataPathExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -28,9 +28,14 @@ final class WriterTimer implements Extension {
           var executor = system.dispatchers().lookup(DataPathExecutor.DISPATCHER);
           return new WriterTimer(
               System::nanoTime,
+              SLOT_NANOS,
               (delay, task) -> system.scheduler().scheduleOnce(delay, task, executor));
         }
       };
+
+  /// Deadlines are rounded up to this, the resolution of Pekko's scheduler. Thousands of alarms
+  /// then share a hundred slots.
+  private static final long SLOT_NANOS = 10_000_000;
 
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -45,15 +50,16 @@ final class WriterTimer implements Extension {
   /// Times are kept relative to this, so that they can be compared directly.
   private final long originNanos;
 
-  private final TreeSet<Alarm> queue =
-      new TreeSet<>(
-          Comparator.<Alarm>comparingLong(alarm -> alarm.queuedNanos)
-              .thenComparingLong(alarm -> alarm.number));
-  private long alarms;
+  private final long slotNanos;
+
+  /// The alarms by the end of their slot. An entry counts only while its alarm names that slot.
+  private final TreeMap<Long, List<Alarm>> slots = new TreeMap<>();
+
   private @Nullable Cancellable scheduled;
   private long scheduledNanos = NEVER;
 
-  WriterTimer(LongSupplier clock, Scheduler scheduler) {
+  WriterTimer(LongSupplier clock, long slotNanos, Scheduler scheduler) {
+    this.slotNanos = slotNanos;
     this.clock = clock;
     this.scheduler = scheduler;
     originNanos = clock.getAsLong();
@@ -64,27 +70,25 @@ final class WriterTimer implements Extension {
   }
 
   /// @param onDue must not block, and must lead to another [Alarm#set] unless the writer has ended
-  synchronized Alarm alarm(Runnable onDue) {
-    return new Alarm(alarms++, onDue);
+  Alarm alarm(Runnable onDue) {
+    return new Alarm(onDue);
   }
 
   /// The deadline of one writer.
   final class Alarm {
-    private final long number;
     private final Runnable onDue;
     private volatile long dueNanos = NEVER;
 
     /// Its place in the queue, or [#NEVER]. Written under the timer's lock.
     private volatile long queuedNanos = NEVER;
 
-    private Alarm(long number, Runnable onDue) {
-      this.number = number;
+    private Alarm(Runnable onDue) {
       this.onDue = onDue;
     }
 
     /// Replaces the deadline. The alarm rings once, and may still ring for the previous deadline.
     void set(long deadlineNanos) {
-      long due = deadlineNanos - originNanos;
+      long due = Math.ceilDiv(deadlineNanos - originNanos, slotNanos) * slotNanos;
       dueNanos = due;
       if (due < queuedNanos) {
         advance(this);
@@ -104,21 +108,20 @@ final class WriterTimer implements Extension {
   }
 
   private void move(Alarm alarm, long toNanos) {
-    queue.remove(alarm);
     alarm.queuedNanos = toNanos;
     if (toNanos != NEVER) {
-      queue.add(alarm);
+      slots.computeIfAbsent(toNanos, _ -> new ArrayList<>()).add(alarm);
     }
   }
 
   private void schedule() {
-    if (queue.isEmpty() || queue.first().queuedNanos >= scheduledNanos) {
+    if (slots.isEmpty() || slots.firstKey() >= scheduledNanos) {
       return;
     }
     if (scheduled != null) {
       scheduled.cancel();
     }
-    scheduledNanos = queue.first().queuedNanos;
+    scheduledNanos = slots.firstKey();
     scheduled =
         scheduler.once(Duration.ofNanos(Math.max(1, scheduledNanos - nowNanos())), this::ring);
   }
@@ -134,15 +137,20 @@ final class WriterTimer implements Extension {
   private synchronized List<Alarm> takeOverdue() {
     long now = nowNanos();
     List<Alarm> overdue = new ArrayList<>();
-    while (!queue.isEmpty() && queue.first().queuedNanos <= now) {
-      Alarm alarm = queue.first();
-      // Leaves the queue before the deadline is read, so that a concurrent set is not missed.
-      move(alarm, NEVER);
-      long due = alarm.dueNanos;
-      if (due <= now) {
-        overdue.add(alarm);
-      } else {
-        move(alarm, due);
+    while (!slots.isEmpty() && slots.firstKey() <= now) {
+      Map.Entry<Long, List<Alarm>> slot = slots.pollFirstEntry();
+      for (Alarm alarm : slot.getValue()) {
+        if (alarm.queuedNanos != slot.getKey()) {
+          continue;
+        }
+        // Leaves the queue before the deadline is read, so that a concurrent set is not missed.
+        move(alarm, NEVER);
+        long due = alarm.dueNanos;
+        if (due <= now) {
+          overdue.add(alarm);
+        } else {
+          move(alarm, due);
+        }
       }
     }
     scheduledNanos = NEVER;

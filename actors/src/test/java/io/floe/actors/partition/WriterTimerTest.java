@@ -16,7 +16,7 @@ final class WriterTimerTest {
   private final List<String> rang = new ArrayList<>();
   private long elapsed;
   private int schedules;
-  private final WriterTimer timer = new WriterTimer(() -> start + elapsed, this::schedule);
+  private final WriterTimer timer = new WriterTimer(() -> start + elapsed, 10, this::schedule);
 
   private final class Scheduled implements Cancellable {
     final long at;
@@ -102,5 +102,26 @@ final class WriterTimerTest {
     runUntil(100);
 
     assertThat(rang).containsExactly("other at 20");
+  }
+
+  @Test
+  void alarmsOfOneSlotRingTogetherAndNeverEarly() {
+    alarm("first", 11);
+    alarm("second", 19);
+    runUntil(100);
+
+    assertThat(rang).containsExactly("first at 20", "second at 20");
+    assertThat(schedules).isOne();
+  }
+
+  @Test
+  void anAlarmThatReturnsToItsSlotRingsOnce() {
+    WriterTimer.Alarm alarm = alarm("a", 100);
+    alarm.set(start + 10);
+    runUntil(10);
+    alarm.set(start + 100);
+    runUntil(200);
+
+    assertThat(rang).containsExactly("a at 10", "a at 100");
   }
 }

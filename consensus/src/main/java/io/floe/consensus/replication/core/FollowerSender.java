@@ -30,6 +30,8 @@ public final class FollowerSender {
   /// A follower that says for so many resend times that it takes nothing is left behind.
   private static final int UNREADY_RESENDS = 20;
 
+  private static final long NOTHING_MISSING = -1;
+
   private final SegmentId segment;
   private final ReplicaId follower;
   private final FollowerSettings settings;
@@ -56,6 +58,10 @@ public final class FollowerSender {
   private long endOffset;
   private long nextOffset;
   private long ackedEnd;
+
+  /// Where the follower stood at its last status, if it lacked frames that were not sent again.
+  private long missingFrom = NOTHING_MISSING;
+
   private long highWatermark;
   private long toldHighWatermark;
   private int highWatermarkRepeats;
@@ -256,6 +262,7 @@ public final class FollowerSender {
   private void rewind(long offset) {
     sent.rewindTo(offset);
     nextOffset = offset;
+    missingFrom = NOTHING_MISSING;
   }
 
   private void status(Status status, FollowerEffects effects) {
@@ -273,6 +280,7 @@ public final class FollowerSender {
       ackedEnd = status.durableEnd();
       sent.clear();
       nextOffset = status.acceptedEnd();
+      missingFrom = NOTHING_MISSING;
       toldHighWatermark = 0; // It has forgotten.
       highWatermarkRepeats = 0;
       effects.rejoined(status.durableEnd(), status.doubtEnd());
@@ -282,13 +290,24 @@ public final class FollowerSender {
         sent.ackedTo(ackedEnd);
         effects.durableEnd(ackedEnd);
       }
-      rewind(Math.max(ackedEnd, status.acceptedEnd()));
+      resendIfLost(Math.max(ackedEnd, status.acceptedEnd()));
     }
     lag.acked(ackedEnd, ackedEnd == endOffset);
     judgeLag(effects);
     isStatusKnown = true;
     isReady = status.isReady();
     saysUnready = !status.isReady();
+  }
+
+  /// A status may have overtaken frames that are still queued, and sending those again would add to
+  /// the load that delays them. So they count as lost only when a second status shows no progress.
+  private void resendIfLost(long acceptedEnd) {
+    boolean mayBeQueued = isStatusKnown && isReady && acceptedEnd < nextOffset;
+    if (mayBeQueued && acceptedEnd != missingFrom) {
+      missingFrom = acceptedEnd;
+    } else {
+      rewind(acceptedEnd);
+    }
   }
 
   private void fenced(Fenced fenced, FollowerEffects effects) {

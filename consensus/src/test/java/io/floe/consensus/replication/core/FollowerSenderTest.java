@@ -200,8 +200,22 @@ class FollowerSenderTest {
     assertThat(step(new Tick(90 * MILLIS))).doesNotContain("ask");
     assertThat(step(new Tick(110 * MILLIS))).contains("ask");
     assertThat(step(new Tick(150 * MILLIS))).doesNotContain("ask");
-    // The frame was lost.
+    assertThat(step(status(1, 10, 10))).as("the frame may still be queued").isEmpty();
+    assertThat(step(new Tick(260 * MILLIS))).contains("ask");
     assertThat(step(status(1, 10, 10))).containsExactly("send from 10 at most 100");
+  }
+
+  @Test
+  void sendsNothingAgainWhileEachStatusShowsProgress() {
+    connect();
+    step(new Appended(40, 240));
+    step(new Sent(10, 20, 80));
+    step(new Sent(20, 30, 80));
+    step(new Sent(30, 40, 80));
+
+    for (long accepted = 10; accepted <= 40; accepted += 10) {
+      assertThat(step(status(1, accepted, accepted))).noneMatch(line -> line.startsWith("send"));
+    }
   }
 
   @Test
