@@ -66,7 +66,11 @@ run_java() {
   case $COMMAND_NAME in
     # A node that ran out of memory exits and recovers at its next start. The pause target also
     # keeps the young generation small, which saves a busy node hundreds of megabytes.
-    start) options=(-XX:+ExitOnOutOfMemoryError -XX:MaxGCPauseMillis=20) ;;
+    # Less inlining halves the time of the JIT compilers, which a failover competes with (ADR 65).
+    start)
+      options=(-XX:+ExitOnOutOfMemoryError -XX:MaxGCPauseMillis=20
+        -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9)
+      ;;
     # These must run their shutdown hooks, which stop the nodes that they started.
     demo | bench) ;;
     produce | consume | perf) options=("${tool[@]}") ;;

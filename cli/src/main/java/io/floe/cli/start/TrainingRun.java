@@ -1,31 +1,31 @@
 package io.floe.cli.start;
 
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.stream.Stream;
-import java.util.Objects;
-import java.net.URI;
-import java.io.InputStream;
-import io.floe.server.ServerSettings;
-import io.floe.cli.config.NodeConfiguration;
-import io.floe.cli.logging.NodeLogging;
-import io.floe.http.HttpServer;
 import io.floe.actors.node.FreePorts;
 import io.floe.adminclient.ClusterConnection;
 import io.floe.cli.Floe;
+import io.floe.cli.config.NodeConfiguration;
+import io.floe.cli.logging.NodeLogging;
 import io.floe.cli.output.ExitCodes;
 import io.floe.cli.process.Launcher;
 import io.floe.cli.process.NodeProcess;
+import io.floe.http.HttpServer;
+import io.floe.server.ServerSettings;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /// The run from which the JVM makes the startup cache of `floe start`: the classes that it loads,
 /// and the profiles of its methods. Three nodes on loopback take records, serve them, and go
@@ -68,7 +68,10 @@ public final class TrainingRun {
       code = ExitCodes.FAILURE;
     } finally {
       ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
-      List.copyOf(run.nodes.keySet()).stream().map(run::stop).toList().forEach(CompletableFuture::join);
+      List.copyOf(run.nodes.keySet()).stream()
+          .map(run::stop)
+          .toList()
+          .forEach(CompletableFuture::join);
     }
     System.exit(code);
   }
@@ -108,8 +111,10 @@ public final class TrainingRun {
   }
 
   private NodeConfiguration configuration(int node) {
-    String[] words = Stream.concat(Stream.of("start"), options(node).stream()).toArray(String[]::new);
-    StartCommand command = Floe.commandLine().parseArgs(words).asCommandLineList().getLast().getCommand();
+    String[] words =
+        Stream.concat(Stream.of("start"), options(node).stream()).toArray(String[]::new);
+    StartCommand command =
+        Floe.commandLine().parseArgs(words).asCommandLineList().getLast().getCommand();
     return command.options.load();
   }
 
@@ -128,7 +133,8 @@ public final class TrainingRun {
 
   private Node start(NodeConfiguration configuration) {
     ServerSettings settings = configuration.server().fittedToMemory();
-    HttpServer http = StartCommand.startHttp(settings, new ProcessDiagnostics(configuration, logging));
+    HttpServer http =
+        StartCommand.startHttp(settings, new ProcessDiagnostics(configuration, logging));
     RunningNode running = RunningNode.start(settings, logging.levels());
     http.attach(running.api(), running.node()::isMember);
     return new Node(running, http);
@@ -140,7 +146,8 @@ public final class TrainingRun {
   }
 
   /// The JVM loads all of a cache when it starts, so the other commands have a smaller one.
-  private static void trainClient(String options, String bootstrap) throws IOException, InterruptedException {
+  private static void trainClient(String options, String bootstrap)
+      throws IOException, InterruptedException {
     ProcessBuilder builder =
         new ProcessBuilder(Launcher.find().toString(), "topic", "list", "--bootstrap", bootstrap);
     builder.environment().put("FLOE_JAVA_OPTS", options);
