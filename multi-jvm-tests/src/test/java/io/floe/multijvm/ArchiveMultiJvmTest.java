@@ -162,6 +162,27 @@ final class ArchiveMultiJvmTest {
         .startsWith("floe: FLOE_JAVA_HOME=/nowhere is not a JDK");
   }
 
+  /// With `-XX:AOTMode=on`, the JVM fails unless it can use its cache.
+  @Test
+  void itsStartupCachesFitWhereverItIsUnpacked() throws Exception {
+    String options = "FLOE_JAVA_OPTS=-XX:AOTMode=on -XX:+PrintCommandLineFlags";
+
+    assertThat(archive.runAsUser(options, "floe", "start", "--help").ok().out())
+        .contains("-XX:AOTCache=" + root + "/lib/floe.aot");
+    assertThat(archive.runAsUser(options, "floe", "topic", "--help").ok().err())
+        .contains("-XX:AOTCache=" + root + "/lib/client.aot");
+  }
+
+  @Test
+  void startsWithJvmOptionsThatRuleOutItsStartupCache() throws Exception {
+    for (String option : List.of("-Xshare:off", "-XX:+UseZGC", "-XX:-UseCompressedOops")) {
+      assertThat(
+              archive.runAsUser("FLOE_JAVA_OPTS=" + option, "floe", "start", "--help").ok().out())
+          .as(option)
+          .startsWith("Usage: floe start");
+    }
+  }
+
   @Test
   void completesCommandsAndOptions() throws Exception {
     assertThat(complete("floe d")).containsExactlyInAnyOrder("debug", "demo", "doctor");

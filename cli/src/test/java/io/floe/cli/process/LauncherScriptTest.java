@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -217,6 +218,52 @@ final class LauncherScriptTest {
     assertThat(floe().exitCode()).isEqualTo(7);
   }
 
+  /// A JVM whose training run notes its variables, writes both caches, and exits with this code.
+  private Map<String, String> withTraining(int exitCode) throws IOException {
+    write("checkout/cli/target/floe/lib/a.jar", "");
+    program(
+        "jdk-99/bin/java",
+        """
+        #!/bin/sh
+        case "$*" in *TrainingRun*) env >"$FAKES/training"; touch floe.aot client.aot; exit %d ;; esac
+        echo "java $*"
+        """
+            .formatted(exitCode));
+    return new HashMap<>(Map.of("JAVA_HOME", jdk.toString(), "FLOE_NO_AOT", "0"));
+  }
+
+  @Test
+  void trainsTheStartupCachesWithoutTheUsersSettings() throws Exception {
+    Map<String, String> environment = withTraining(0);
+    environment.put("FLOE_CONFIG", "production.conf");
+
+    assertThat(start(environment, "start").result().out()).contains("/floe/floe.aot ");
+    assertThat(start(environment, "doctor").result().out()).contains("/floe/client.aot ");
+    assertThat(noted("training"))
+        .contains("FLOE_HOME=" + root)
+        .noneMatch(line -> line.startsWith("FLOE_CONFIG"));
+  }
+
+  @Test
+  void runsWithoutAStartupCacheIfItsTrainingFails() throws Exception {
+    Result result = start(withTraining(1), "start").result();
+
+    assertThat(result.exitCode()).isZero();
+    assertThat(result.out()).endsWith(" start\n").doesNotContain("AOTCache");
+  }
+
+  @Test
+  void leavesOutTheStartupCacheWhereTheJvmWouldRefuseIt() throws Exception {
+    for (String variable : List.of("FLOE_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS")) {
+      Map<String, String> environment = withTraining(0);
+      environment.put(variable, "-Xmx1g -XX:SharedArchiveFile=own.jsa");
+
+      assertThat(start(environment, "start").result().out())
+          .endsWith(" start\n")
+          .doesNotContain("AOTCache");
+    }
+  }
+
   @Test
   void scriptsPassShellCheck() throws Exception {
     assumeTrue(
@@ -310,7 +357,7 @@ final class LauncherScriptTest {
   @Test
   void buildsOnceAfterEachChange() throws Exception {
     assertThat(floe("topic", "list").err())
-        .contains("building Floe (the first time takes about a minute) … done in ");
+        .contains("building Floe (the first time takes about two minutes) … done in ");
     assertThat(floe("topic", "list").err()).isEmpty();
     assertThat(builds()).isEqualTo(1);
 
@@ -470,7 +517,7 @@ final class LauncherScriptTest {
   @Test
   void installsIoUringOnce() throws Exception {
     assertThat(floe("start").err())
-        .endsWith(
+        .startsWith(
             """
             floe: installing liburing2 (FLOE_NO_INSTALL=1 forbids it) …
             floe: installed liburing2
@@ -504,7 +551,7 @@ final class LauncherScriptTest {
     Result result = start(environment, "start").result();
 
     assertThat(result.exitCode()).as("goes on").isEqualTo(7);
-    assertThat(result.err().lines().toList().getLast())
+    assertThat(result.err().lines().toList().getFirst())
         .startsWith("floe: no liburing.so.none, going on with plain file I/O; for io_uring: ")
         .endsWith("apt-get install -y -q --no-install-recommends liburing2");
     assertThat(fakes.resolve("installs")).doesNotExist();

@@ -33,7 +33,9 @@ final class Packaging {
     noteSecurityFiles(
         directory.resolve("pods"), "--kubernetes", "floe.logs.svc.cluster.local", facts);
     String launcher = Release.CHECKOUT.resolve("floe").toString();
-    String archive = run(launcher, "dist", "--out", directory.toString()).getLast();
+    // The startup caches lie in lib/, which is not compared.
+    String archive =
+        run("env", "FLOE_NO_AOT=1", launcher, "dist", "--out", directory.toString()).getLast();
     run("tar", "--list", "--file", archive).stream()
         .map(path -> path.substring(path.indexOf('/') + 1))
         .filter(path -> !path.isEmpty() && !CONTENTS.matcher(path).matches())
