@@ -22,6 +22,7 @@ final class RollBatcherTest implements RollBatcher.Effects<Integer> {
   private final RollBatcher<Integer> batcher = new RollBatcher<>(this);
   private final List<MetadataCommand.SealAndOpen> proposed = new ArrayList<>();
   private final List<String> answers = new ArrayList<>();
+  private final List<CommandResult> results = new ArrayList<>();
 
   @Override
   public void propose(MetadataCommand.SealAndOpen command) {
@@ -31,6 +32,7 @@ final class RollBatcherTest implements RollBatcher.Effects<Integer> {
   @Override
   public void answer(Integer writer, CommandResult result, List<MetadataEvent> events) {
     answers.add(writer + (result instanceof CommandResult.Refused ? " refused" : " applied"));
+    results.add(result);
   }
 
   @Override
@@ -90,6 +92,20 @@ final class RollBatcherTest implements RollBatcher.Effects<Integer> {
     decide();
 
     assertThat(answers).containsExactly("0 applied", "1 refused", "2 applied", "2 applied");
+  }
+
+  @Test
+  void eachRefusedWriterGetsItsOwnReason() {
+    roll(1);
+    roll(2);
+    roll(3);
+    cluster.roll(partition(1, 1), 9);
+    cluster.roll(partition(1, 2), 9);
+    decide();
+    decide();
+
+    assertThat(answers).containsExactly("0 applied", "1 refused", "2 refused", "3 applied");
+    assertThat(results.get(1)).isNotEqualTo(results.get(2));
   }
 
   @Test
