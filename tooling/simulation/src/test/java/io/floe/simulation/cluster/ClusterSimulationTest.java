@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.consensus.BrokenInvariant;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +22,7 @@ class ClusterSimulationTest {
   private static final int SEEDS_WITH_TRIMS = IS_FULL ? 300 : 60;
   private static final int SEEDS_WITH_WRITTEN = IS_FULL ? 300 : 60;
   private static final int SPECIAL_SEEDS = IS_FULL ? 200 : 30;
+  private static final int MORE_SEEDS_MAX = 600;
   private static final int STEPS = 3_000;
 
   private static ClusterSimulation.Report run(long seed) {
@@ -37,25 +40,25 @@ class ClusterSimulationTest {
     long steps = 0;
     long acked = 0;
     long read = 0;
-    for (long seed = 1; seed <= SEEDS; seed++) {
-      ClusterSimulation.Report report = run(seed);
+    // What never happened was not tested, so more seeds follow until it has.
+    Set<ClusterFault> missing =
+        EnumSet.copyOf(List.of(ClusterFault.of(ClusterSimulation.Special.NONE)));
+    missing.removeAll(List.of(ClusterFault.SEAL_COUNTED_SHORT, ClusterFault.TAIL_DROPPED)); // Rare.
+    int seeds = 0;
+    while (seeds < SEEDS || (!missing.isEmpty() && seeds < SEEDS + MORE_SEEDS_MAX)) {
+      ClusterSimulation.Report report = run(++seeds);
       report.faults().forEach((fault, count) -> faults.merge(fault, count, Long::sum));
+      missing.removeIf(fault -> faults.getOrDefault(fault, 0L) > 0);
       steps += report.steps();
       acked += report.acked();
       read += report.read();
     }
     System.out.printf(
         "cluster simulation: %,d seeds, %,d steps, %,d acked, %,d read, %s%n",
-        SEEDS, steps, acked, read, faults);
-    assertThat(acked).isGreaterThan(10L * SEEDS);
-    assertThat(read).isGreaterThan(10L * SEEDS);
-    // What never happened was not tested.
-    for (ClusterFault fault : ClusterFault.of(ClusterSimulation.Special.NONE)) {
-      if (fault == ClusterFault.SEAL_COUNTED_SHORT || fault == ClusterFault.TAIL_DROPPED) {
-        continue; // Rare: not in every set of so few seeds.
-      }
-      assertThat(faults.getOrDefault(fault, 0L)).as(fault.name()).isPositive();
-    }
+        seeds, steps, acked, read, faults);
+    assertThat(acked).isGreaterThan(10L * seeds);
+    assertThat(read).isGreaterThan(10L * seeds);
+    assertThat(missing).as("faults that never happened").isEmpty();
   }
 
   @Test
