@@ -22,7 +22,7 @@ exec_training() {
   export JDK_AOT_VM_OPTIONS='-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:TieredStopAtLevel=1'
   FLOE_HOME=$1 FLOE_JAVA_HOME=$2 FLOE_NO_BUILD=1 FLOE_NO_INSTALL=1 FLOE_NO_AOT=1 \
     exec "$2/bin/java" "@$1/config/jvm.options" -XX:AOTCacheOutput=floe.aot "-Xlog:aot*=off" -cp "$3" \
-    io.floe.cli.start.TrainingRun "$PWD" '-XX:AOTCacheOutput=client.aot -Xlog:aot*=off'
+    io.floe.cli.Training "$PWD" '-XX:AOTCacheOutput=client.aot -Xlog:aot*=off'
 }
 
 # Makes the caches for the Floe in directory $1, with the runtime $2 and the class path $3. Puts them

@@ -2,7 +2,6 @@ package io.floe.cli.start;
 
 import io.floe.actors.node.FreePorts;
 import io.floe.adminclient.ClusterConnection;
-import io.floe.cli.Floe;
 import io.floe.cli.config.NodeConfiguration;
 import io.floe.cli.logging.NodeLogging;
 import io.floe.cli.output.ExitCodes;
@@ -25,7 +24,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import picocli.CommandLine;
 
 /// The run from which the JVM makes the startup cache of `floe start`: the classes that it loads,
 /// and the profiles of its methods. Three nodes on loopback take records, serve them, and go
@@ -34,7 +35,7 @@ import java.util.stream.Stream;
 /// The JVM records only its own work, so the nodes share this process, and the cache learns every
 /// role. Only the node that is killed begins as a process of its own.
 ///
-/// Source: ADR 23. `scripts/startup-cache.sh` starts it.
+/// Source: ADR 23.
 public final class TrainingRun {
   private static final Duration LIMIT = Duration.ofMinutes(4);
   private static final Duration STEADY = Duration.ofSeconds(5);
@@ -43,22 +44,26 @@ public final class TrainingRun {
 
   private record Node(RunningNode running, HttpServer http) {}
 
+  private final Supplier<CommandLine> floe;
   private final Path directory;
   private final List<String> seeds = FreePorts.addresses(3).stream().map(Object::toString).toList();
   private final Map<Integer, Node> nodes = new ConcurrentHashMap<>();
   private final NodeLogging logging;
 
-  private TrainingRun(Path directory) {
+  private TrainingRun(Supplier<CommandLine> floe, Path directory) {
+    this.floe = floe;
     this.directory = directory;
     logging = NodeLogging.install(configuration(1).log(), null, text -> text);
   }
 
-  /// Exits with 1 if a step fails, or all of them take longer than [#LIMIT].
+  /// Returns the exit code: 1 if a step fails, or all of them take longer than [#LIMIT].
   ///
-  /// @param args an empty directory, and the JVM options that make the cache of the other commands
-  public static void main(String[] args) throws InterruptedException {
-    TrainingRun run = new TrainingRun(Path.of(args[0]));
-    FutureTask<Boolean> training = new FutureTask<>(() -> run.train(args[1]));
+  /// @param floe the whole command line, so that the cache has the classes that a start loads
+  /// @param clientOptions the JVM options that make the cache of the other commands
+  public static int run(Supplier<CommandLine> floe, Path directory, String clientOptions)
+      throws InterruptedException {
+    TrainingRun run = new TrainingRun(floe, directory);
+    FutureTask<Boolean> training = new FutureTask<>(() -> run.train(clientOptions));
     OWN_THREAD.execute(training);
     int code = ExitCodes.OK;
     try {
@@ -73,7 +78,7 @@ public final class TrainingRun {
           .toList()
           .forEach(CompletableFuture::join);
     }
-    System.exit(code);
+    return code;
   }
 
   private boolean train(String clientOptions) throws IOException, InterruptedException {
@@ -113,8 +118,7 @@ public final class TrainingRun {
   private NodeConfiguration configuration(int node) {
     String[] words =
         Stream.concat(Stream.of("start"), options(node).stream()).toArray(String[]::new);
-    StartCommand command =
-        Floe.commandLine().parseArgs(words).asCommandLineList().getLast().getCommand();
+    StartCommand command = floe.get().parseArgs(words).asCommandLineList().getLast().getCommand();
     return command.options.load();
   }
 

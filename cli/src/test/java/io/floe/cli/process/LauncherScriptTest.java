@@ -225,7 +225,7 @@ final class LauncherScriptTest {
         "jdk-99/bin/java",
         """
         #!/bin/sh
-        case "$*" in *TrainingRun*) env >"$FAKES/training"; touch floe.aot client.aot; exit %d ;; esac
+        case "$*" in *.Training*) env >"$FAKES/training"; touch floe.aot client.aot; exit %d ;; esac
         echo "java $*"
         """
             .formatted(exitCode));
