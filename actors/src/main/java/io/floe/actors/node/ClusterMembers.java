@@ -24,12 +24,20 @@ final class ClusterMembers {
   /// By this node. Of whom two others say that they lost each other, both may be well.
   private Set<UniqueAddress> unreachable = Set.of();
 
+  /// Pekko ends by reporting every member as removed, one at a time. If a stopping node believed
+  /// that, it would seal the segments of writers that are well.
+  private boolean isShutDown;
+
   ClusterMembers(UniqueAddress self) {
     this.self = self;
   }
 
   void on(ClusterEvent.ClusterDomainEvent event) {
+    if (isShutDown) {
+      return;
+    }
     switch (event) {
+      case ClusterEvent.ClusterShuttingDown$ _ -> isShutDown = true;
       case ClusterEvent.MemberRemoved removed -> members.remove(removed.member().uniqueAddress());
       case ClusterEvent.MemberEvent changed ->
           members.put(changed.member().uniqueAddress(), changed.member());

@@ -81,6 +81,15 @@ class ClusterMembersTest {
   }
 
   @Test
+  void aStoppingNodeDoesNotTakeTheOthersForDown() {
+    members.on(new ClusterEvent.MemberUp(member(2, 22, MemberStatus.up())));
+    members.on(ClusterEvent.ClusterShuttingDown$.MODULE$);
+    members.on(
+        new ClusterEvent.MemberRemoved(member(2, 22, MemberStatus.removed()), MemberStatus.up()));
+    assertThat(members.reachableNodes()).containsExactly(new NodeId(2));
+  }
+
+  @Test
   void whoIsNoNodeDoesNotCount() {
     Set<String> none = Set$.MODULE$.<String>empty();
     members.on(
