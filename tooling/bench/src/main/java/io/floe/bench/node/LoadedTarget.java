@@ -5,6 +5,7 @@ import io.floe.adminclient.LoadGenerator;
 import io.floe.adminclient.LoadResult;
 import io.floe.adminclient.ProduceLoad;
 import io.floe.adminclient.RemoteException;
+import io.floe.bench.BenchException;
 import io.floe.bench.disk.FreeSpace;
 import io.floe.bench.disk.PageCache;
 import java.io.IOException;
@@ -80,9 +81,7 @@ final class LoadedTarget implements AutoCloseable {
     ServerWorkload bulk = ServerWorkload.BULK;
     String deleted = create("deleted", bulk.partitions, bulk.load);
     LoadGenerator filler = connection.loadGenerator(deleted);
-    for (long records = 0; records < DELETED_RECORDS; ) {
-      records += filler.produce(bulk.load, Duration.ofMillis(500), _ -> {}).records();
-    }
+    fill(() -> filler.produce(bulk.load, Duration.ofMillis(500), _ -> {}), DELETED_RECORDS);
     PageCache.writeBack(disk);
     LoadGenerator generator = generator(workload);
     Step step =
@@ -95,6 +94,19 @@ final class LoadedTarget implements AutoCloseable {
             });
     FreeSpace.awaitLevel(disk);
     return step;
+  }
+
+  /// Repeats `step` until it has produced `records`. A full disk is a retriable error, which would
+  /// otherwise make this endless.
+  static void fill(Supplier<LoadResult> step, long records) {
+    for (long left = records; left > 0; ) {
+      LoadResult result = step.get();
+      if (result.records() == 0 && !result.errors().isEmpty()) {
+        throw new BenchException(
+            "the server accepts no more records; is the disk full? Errors: " + result.errors());
+      }
+      left -= result.records();
+    }
   }
 
   /// Reads all that the workload's topic has.
