@@ -58,7 +58,9 @@ final class TieringMeasurement {
             bucket
                 .configure(ClusterOptions.of(1))
                 .with("floe.tiering.interval", interval)
-                .with("floe.http.listen", "127.0.0.1:" + httpPort));
+                .with("floe.http.listen", "127.0.0.1:" + httpPort)
+                // The nodes of tests otherwise run without the optimizing compiler.
+                .withJavaOptions("-XX:TieredStopAtLevel=4", "-XX:-UseSerialGC", "-XX:+UseG1GC"));
     cluster.form(1);
     eventually("the first restore point", () -> metadata().tiering().committedPoint() > 0);
     bucket.proxy().delayEach(30);
