@@ -54,6 +54,19 @@ final class FileSystemsMultiJvmTest {
     }
   }
 
+  /// A container's default seccomp profile leaves a node only file channels.
+  @ParameterizedTest
+  @ValueSource(strings = {"ext4", "xfs", "btrfs"})
+  void aNodeRunsWithFileChannels(String type) throws Exception {
+    try (LoopMount disk = mount(type)) {
+      NodeProcess node =
+          nodes.start(disk.directory().resolve("data"), "--set", "floe.store.io=file_channel");
+      floe("", "topic", "create", "t");
+      floe("first\n", "produce", "t");
+      assertThat(Files.readString(node.log())).contains("io=file_channel");
+    }
+  }
+
   @Test
   void unsyncedRecordsAreInDoubtAfterARemountButNotAfterAKill() throws Exception {
     try (LoopMount disk = mount("xfs")) {

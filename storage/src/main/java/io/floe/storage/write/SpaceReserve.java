@@ -103,16 +103,14 @@ public final class SpaceReserve {
 
   /// If the file system cannot allocate, only the thresholds apply.
   private void allocate(long sizeBytes) throws IOException {
-    StorageFile open = file;
-    if (open == null) {
-      open = io.open(path, StorageIo.Mode.CREATE, false);
-      file = open;
-      if (!overwritesInPlace) {
-        io.delete(path);
-      }
-    }
+    StorageFile held = file;
+    StorageFile open = held != null ? held : io.open(path, StorageIo.Mode.CREATE, false);
+    file = open;
     var _ = io.allocate(open, heldBytes, sizeBytes);
     heldBytes = sizeBytes;
+    if (held == null && !overwritesInPlace) {
+      io.delete(path);
+    }
   }
 
   /// A write found no space.

@@ -24,8 +24,12 @@ import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.ForwardingIo;
 import io.floe.testsupport.disk.Transfer;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -108,6 +112,46 @@ class SpaceReserveTest {
     private static boolean isReserve(StorageFile file) {
       return file.path().endsWith("reserve.tmp");
     }
+  }
+
+  /// File channels reach a file by its name to allocate, and the reserve has none here.
+  @Test
+  void aReserveWithoutANameGrowsAndIsFreedWithFileChannels() throws IOException {
+    Path path = directory.resolve("reserve.tmp");
+    try (ForwardingIo io =
+        new ForwardingIo(FileChannelIo.create(1)) {
+          @Override
+          public boolean overwritesInPlace(Path unused) {
+            return false;
+          }
+        }) {
+      SpaceReserve reserve = new SpaceReserve(io, directory, path);
+      var _ = reserve.poll(1);
+      assertThat(path).doesNotExist();
+
+      long grownBytes = SpaceReserve.COPY_ON_WRITE_BYTES_MIN + (1 << 20);
+      var _ = reserve.poll(grownBytes);
+      assertThat(sizesOfOpenFiles(path)).containsOnly(grownBytes);
+
+      reserve.free();
+      assertThat(sizesOfOpenFiles(path)).isEmpty();
+    }
+  }
+
+  private static List<Long> sizesOfOpenFiles(Path deleted) throws IOException {
+    List<Long> sizes = new ArrayList<>();
+    try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
+      for (Path descriptor : descriptors) {
+        try {
+          if (Files.readSymbolicLink(descriptor).toString().equals(deleted + " (deleted)")) {
+            sizes.add(Files.size(descriptor));
+          }
+        } catch (NoSuchFileException _) {
+          // Another thread has closed it.
+        }
+      }
+    }
+    return sizes;
   }
 
   private FaultyIo faulty() {

@@ -100,7 +100,7 @@ public interface StorageIo extends AutoCloseable {
   int reap(Completion completion, long waitNanos);
 
   /// Gives a file blocks for the bytes in [from, to) without writing them; they read as zeros.
-  /// Blocks, as the operations on names do.
+  /// Blocks, as the operations on names do. The file must still have its name at the first call.
   ///
   /// @return false when the filesystem cannot do it
   /// @throws IOException also when there is no room

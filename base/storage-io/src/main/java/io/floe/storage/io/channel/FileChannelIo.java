@@ -7,7 +7,6 @@ import io.floe.storage.io.OwnerThread;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.TransferRules;
-import io.floe.storage.io.uring.Fallocate;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -164,7 +163,7 @@ public final class FileChannelIo implements StorageIo {
 
   @Override
   public boolean allocate(StorageFile file, long from, long to) throws IOException {
-    return Fallocate.tryAllocate(own(file).path(), from, to);
+    return own(file).fallocate.tryAllocate(from, to);
   }
 
   @Override
@@ -309,6 +308,7 @@ public final class FileChannelIo implements StorageIo {
   }
 
   private static void closeChannel(ChannelFile file) {
+    file.fallocate.close();
     try {
       file.channel.close();
     } catch (IOException e) {

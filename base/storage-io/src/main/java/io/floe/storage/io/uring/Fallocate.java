@@ -8,20 +8,29 @@ import java.nio.file.Path;
 /// fallocate(2) for file channels, which neither offer it nor expose their descriptor. It is in
 /// this package because it takes a native call.
 ///
+/// The first call opens a second descriptor, which stays open so that the file can be deleted and
+/// still be extended.
+///
 /// Thread-safety: any thread.
-public final class Fallocate {
-  private Fallocate() {}
+public final class Fallocate implements AutoCloseable {
+  private final Path file;
+  private int descriptor = -1;
 
-  /// Allocates [from, to) of an existing file.
+  /// Opens nothing yet.
+  public Fallocate(Path file) {
+    this.file = file;
+  }
+
+  /// Allocates [from, to) of the file.
   ///
   /// @return false if the platform or the file system cannot, or the JVM denies native access
-  public static boolean tryAllocate(Path file, long from, long to) throws IOException {
+  public synchronized boolean tryAllocate(long from, long to) throws IOException {
     if (!Abi.isKnownPlatform()) {
       return false;
     }
     int outcome;
     try {
-      outcome = allocate(file, from, to);
+      outcome = allocate(from, to);
     } catch (LinkageError e) {
       return false;
     }
@@ -31,15 +40,18 @@ public final class Fallocate {
     return outcome == 0;
   }
 
-  private static int allocate(Path file, long from, long to) {
-    int descriptor = LibC.open(file, Abi.O_RDWR | Abi.O_CLOEXEC);
+  private int allocate(long from, long to) {
     if (descriptor < 0) {
-      return descriptor;
+      descriptor = LibC.open(file, Abi.O_RDWR | Abi.O_CLOEXEC);
     }
-    try {
-      return LibC.fallocate(descriptor, from, to - from);
-    } finally {
+    return descriptor < 0 ? descriptor : LibC.fallocate(descriptor, from, to - from);
+  }
+
+  @Override
+  public synchronized void close() {
+    if (descriptor >= 0) {
       LibC.close(descriptor);
+      descriptor = -1;
     }
   }
 }
