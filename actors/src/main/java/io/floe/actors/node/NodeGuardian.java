@@ -1,5 +1,6 @@
 package io.floe.actors.node;
 
+import io.floe.actors.partition.Partitions;
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
@@ -400,10 +401,18 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
       String clusterId = Objects.requireNonNull(parts.identity().clusterId());
       ActorRef<Command> self = getContext().getSelf();
       int peers = expectedPeers();
+      // A store with several directories puts new segments into the first one until it has recorded
+      // the others. If a full disk prevents that, the next change of the metadata tries again.
+      CompletableFuture<Void> formatRaised =
+          parts
+              .store()
+              .raiseJournalFormat(Partitions.journalFormat(startup.metadata().featureLevel()))
+              .toCompletableFuture()
+              .exceptionally(_ -> null);
       getContext()
           .pipeToSelf(
-              CompletableFuture.supplyAsync(
-                  () -> {
+              formatRaised.thenApplyAsync(
+                  _ -> {
                     try {
                       DataPlane plane =
                           parts

@@ -117,7 +117,8 @@ public final class Partitions {
     freshness.applied(metadata);
   }
 
-  private static JournalFormat journalFormat(FeatureLevel level) {
+  /// The newest format of the store that a feature level allows.
+  public static JournalFormat journalFormat(FeatureLevel level) {
     if (level.isAtLeast(FeatureLevel.CLUSTER_SETTINGS)) {
       return JournalFormat.WRITE_AHEAD;
     }

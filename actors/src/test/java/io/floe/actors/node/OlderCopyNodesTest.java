@@ -1,5 +1,6 @@
 package io.floe.actors.node;
 
+import io.floe.storage.format.StoreMeta;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,6 +29,10 @@ class OlderCopyNodesTest {
   @Test
   void aNodeRefusesAnOlderDiskUntilARecoveryHasSkippedItsLostOffsets() throws Exception {
     try (FloeNode node = start("small")) {
+      Path meta = dir.resolve("data/store/store.meta");
+      assertThat(StoreMeta.decode(Files.readAllBytes(meta), meta).others())
+          .as("the disk is in use before the first segment is placed")
+          .hasSize(1);
       TestNode.createTopic(node, "t", 1, Map.of());
       append(node, "first");
     }
