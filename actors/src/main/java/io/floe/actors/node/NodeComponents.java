@@ -12,6 +12,7 @@ import io.floe.actors.dispatch.DataPathExecutor;
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.actors.metrics.CrossRackMetrics;
 import io.floe.actors.metrics.DiskMetrics;
 import io.floe.actors.metrics.HealthMetrics;
 import io.floe.actors.metrics.NetworkFindings;
@@ -282,6 +283,7 @@ final class NodeComponents {
     metrics.register(traffic);
     metrics.register(replicationMetrics);
     metrics.register(new TransportMetrics(plane::statistics));
+    metrics.register(new CrossRackMetrics(log.nodeId(), plane::statistics, log::metadata));
     findings.register(new NetworkFindings(plane::statistics));
     StoreMetrics store = new StoreMetrics(parts.store(), log::metadata);
     metrics.register(store);

@@ -1,6 +1,5 @@
 package io.floe.actors.node;
 
-import io.floe.actors.partition.Partitions;
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
@@ -11,6 +10,7 @@ import io.floe.actors.metadata.RaftActor;
 import io.floe.actors.metrics.CrashSignals;
 import io.floe.actors.metrics.QuorumMetrics;
 import io.floe.actors.partition.PartitionDirectory;
+import io.floe.actors.partition.Partitions;
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.ScrubSettings;
 import io.floe.actors.tiering.TieringSettings;

@@ -8,12 +8,20 @@ import io.floe.api.admin.PartitionName;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
+import io.floe.consensus.metadata.core.Decision;
+import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
+import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
+import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metrics.DurationHistogram;
+import io.floe.transport.StreamKind;
 import io.floe.transport.TransportStatistics;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -120,5 +128,51 @@ class MetricSourcesTest {
                 1.0,
                 "TRANSPORT_SHARED_MEMORY_BYTES[]",
                 10.0));
+  }
+
+  @Test
+  void bytesToOtherRacksStayCountedWhenAPeerIsRemovedOrAddedAgain() {
+    MetadataState state = after(MetadataState.EMPTY, new MetadataCommand.FoundCluster("c"));
+    String[] racks = {"a", "a", null, "b"};
+    for (int id = 1; id <= racks.length; id++) {
+      var node =
+          new NodeRecord(
+              new NodeId(id),
+              new StoreIncarnation(id),
+              new ProcessIncarnation(1),
+              "h",
+              id,
+              racks[id - 1]);
+      state = after(state, new MetadataCommand.RegisterNode(node));
+    }
+    MetadataState registered = state;
+    Map<NodeId, TransportStatistics.Peer> peers = new HashMap<>();
+    var network = new TransportStatistics.Network(0, 0, null, null, true, 1, 1);
+    var metrics =
+        new CrossRackMetrics(
+            new NodeId(1),
+            () -> new TransportStatistics(peers, 0, 0, 0, 0, 0, 0, 0, network, 0),
+            () -> registered);
+    List.of(2, 3, 4).forEach(id -> peers.put(new NodeId(id), peerThatGot(100)));
+    assertThat(values(metrics)).containsValue(100.0);
+    peers.put(new NodeId(4), peerThatGot(130));
+    assertThat(values(metrics)).containsValue(130.0);
+    peers.put(new NodeId(4), peerThatGot(5));
+    assertThat(values(metrics)).containsValue(135.0);
+    peers.clear();
+    assertThat(values(metrics)).containsValue(135.0);
+  }
+
+  private static TransportStatistics.Peer peerThatGot(long bytes) {
+    var stream = new TransportStatistics.Stream(1, bytes, 0, 0, 0, 0, 0, 0);
+    return new TransportStatistics.Peer(1, 1, 0, Map.of(StreamKind.DATA, stream));
+  }
+
+  private static MetadataState after(MetadataState state, MetadataCommand command) {
+    for (MetadataEvent event :
+        ((Decision.Accepted) MetadataMachine.decide(state, command)).events()) {
+      state = MetadataMachine.apply(state, event);
+    }
+    return state;
   }
 }

@@ -1,10 +1,10 @@
 package io.floe.actors.node;
 
-import io.floe.storage.format.StoreMeta;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.model.PartitionId;
+import io.floe.storage.format.StoreMeta;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -156,6 +156,8 @@ public enum Metric {
   PEER_CONNECTED(Type.GAUGE, "1 if there is a replication session with the peer, else 0.", "peer"),
   PEER_RTT_SECONDS(Type.GAUGE, "Latest round-trip time to the peer.", "peer"),
   PEER_SENT_BYTES_TOTAL(Type.COUNTER, "Bytes of the messages sent to the peer.", "peer", "lane"),
+  CROSS_RACK_SENT_BYTES_TOTAL(
+      Type.COUNTER, "Bytes sent to nodes and Kafka consumers in other racks.", "traffic"),
   TRANSPORT_RETRANSMITS_TOTAL(Type.COUNTER, "Retransmissions after packet loss."),
   TRANSPORT_SENT_DATAGRAMS_TOTAL(Type.COUNTER, "Datagrams with messages that were sent."),
   TRANSPORT_SEND_CALLS_TOTAL(Type.COUNTER, "System calls that sent those datagrams."),

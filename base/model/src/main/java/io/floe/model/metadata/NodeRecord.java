@@ -159,4 +159,9 @@ public record NodeRecord(
     }
     return null;
   }
+
+  /// Whether this node has a rack, and `other` names a different one.
+  public boolean isOutsideRack(@Nullable String other) {
+    return rack != null && other != null && !other.isEmpty() && !rack.equals(other);
+  }
 }

@@ -214,6 +214,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     producerIds = new ProducerIdRequests(log);
     fetch =
         new FetchRequests(log, leaderWaits, access, settings, responseMemory, readers, timer, jobs);
+    node.metrics().register(fetch);
     offsets = new OffsetRequests(log, readers);
     topics = new TopicRequests(log, admin, settings, coordinator, node.security().quotas());
     metadata = new MetadataRequests(log, leaderWaits, admin, settings, topics);

@@ -236,6 +236,7 @@ final class FetchReader {
   private void answer() {
     FetchResponse built = response.build();
     call.charge(QuotaKind.FETCH_BYTES, response.recordBytes());
+    targets.countSent(call, response.recordBytes());
     long heldBytes = response.memoryBytes();
     call.answer(
         built,

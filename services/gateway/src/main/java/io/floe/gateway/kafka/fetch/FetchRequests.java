@@ -4,6 +4,9 @@ import io.floe.api.jobs.Job;
 import io.floe.api.jobs.Jobs;
 import io.floe.api.jobs.Pace;
 import io.floe.api.log.Log;
+import io.floe.api.metrics.Metric;
+import io.floe.api.metrics.MetricSink;
+import io.floe.api.metrics.MetricSource;
 import io.floe.api.security.Access;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.LeaderWaits;
@@ -38,7 +41,7 @@ import org.slf4j.LoggerFactory;
 /// fetch session ([FetchSessions], KIP-227) decides which partitions are read and reported.
 ///
 /// Thread-safety: any thread.
-public final class FetchRequests {
+public final class FetchRequests implements MetricSource {
   private static final Logger LOG = LoggerFactory.getLogger(FetchRequests.class);
   private static final Pace SESSIONS_LOG = Pace.every(Duration.ofMinutes(5)).delayed();
 
@@ -151,5 +154,10 @@ public final class FetchRequests {
       // beginShutdown() may have run before the fetch was registered.
       fetch.expire();
     }
+  }
+
+  @Override
+  public void collect(MetricSink sink) {
+    sink.value(Metric.CROSS_RACK_SENT_BYTES_TOTAL, (double) targets.crossRackBytes(), "fetch");
   }
 }

@@ -17,6 +17,7 @@ import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.transaction.Isolation;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// client that was not redirected, or whose redirect expires during the fetch, resets its position.
 /// Only an older client that knows the current leader epoch gets it.
 ///
-/// Thread-safety: stateless.
+/// Thread-safety: any thread.
 final class FetchTargets {
   /// First version with topic ids instead of names.
   private static final short TOPIC_ID_SINCE = 13;
@@ -52,6 +53,7 @@ final class FetchTargets {
 
   private final Log log;
   private final Partitions partitions;
+  private final LongAdder crossRackBytes = new LongAdder();
 
   FetchTargets(Log log, Partitions partitions) {
     this.log = log;
@@ -105,6 +107,18 @@ final class FetchTargets {
         yield replica == null ? new Target.Refused(not.error(), not) : replica;
       }
     };
+  }
+
+  /// Counts the records of a response if the client has named another rack than this node's.
+  void countSent(Call<FetchRequest> call, long recordBytes) {
+    NodeRecord self = log.metadata().node(log.nodeId());
+    if (self != null && self.isOutsideRack(call.request().data().rackId())) {
+      crossRackBytes.add(recordBytes);
+    }
+  }
+
+  long crossRackBytes() {
+    return crossRackBytes.sum();
   }
 
   /// -1 if the partition was deleted.
