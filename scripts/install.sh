@@ -119,7 +119,7 @@ ensure_c_headers() {
   [[ -f /usr/include/liburing.h ]] || install_package liburing-dev liburing-devel || true
 }
 
-# Installs the package $3 from conda-forge into target/$2, unless its program $1 is installed, or
+# Installs the packages $3... from conda-forge into target/$2, unless their program $1 is installed, or
 # micromamba is missing or not allowed. Without the program its tests are skipped.
 ensure_conda_program() {
   local program=$1 home=$WORK_DIR/$2 package=$3
@@ -130,7 +130,7 @@ ensure_conda_program() {
   printf 'floe: installing %s in %s (FLOE_NO_INSTALL=1 forbids it) …\n' "$package" "$home" >&2
   mkdir -p -- "$WORK_DIR"
   timeout --foreground 300 micromamba create -y -q -p "$home" -c conda-forge \
-    "$package" >"$WORK_DIR/install.log" 2>&1 </dev/null 9>&- ||
+    "${@:3}" >"$WORK_DIR/install.log" 2>&1 </dev/null 9>&- ||
     printf 'floe: %s was not installed; see %s\n' "$package" "$WORK_DIR/install.log" >&2
 }
 
@@ -159,20 +159,25 @@ ensure_prometheus() {
     printf 'floe: prometheus was not unpacked; see %s\n' "$WORK_DIR/install.log" >&2
 }
 
-unpack_prometheus() (
+unpack_prometheus() {
+  unpack_packages "$1" prometheus || return
+  # Newer distributions have a separate package for it.
+  [[ -x $1/usr/bin/promtool ]] || unpack_packages "$1" promtool
+}
+
+# Unpacks the distribution's packages $2... into directory $1, without their dependencies.
+unpack_packages() (
   cd -- "$1" || return
   # Package lists of its own need no root, and a fresh container has none.
   local package apt=(timeout --foreground 300 apt-get -q -o "Dir::State::Lists=$1/lists"
     -o "Dir::Cache=$1/cache")
+  shift
   mkdir -p lists/partial cache
-  "${apt[@]}" update && "${apt[@]}" download prometheus || return
-  # Newer distributions have a separate package for it.
-  "${apt[@]}" download promtool || true
+  "${apt[@]}" update && "${apt[@]}" download "$@" || return
   for package in ./*.deb; do
     dpkg-deb --extract "$package" . || return
   done
   rm -rf -- lists cache ./*.deb
-  [[ -x usr/bin/promtool ]]
 )
 
 # Installs Chromium and its driver, if that is allowed. Without them the browser tests are skipped.

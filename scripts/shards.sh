@@ -78,6 +78,7 @@ install_shard_tools() {
     case $tool in
       mkfs | helm | seaweedfs | prometheus | chromium | postgresql) "ensure_$tool" || true ;;
       c-headers | kafka-clients) "ensure_${tool/-/_}" || true ;;
+      kubernetes) "$CHECKOUT/docker/try-kubernetes" prepare 9>&- || true ;;
       *) ensure_application "$tool" || true ;;
     esac
   done

@@ -5,8 +5,8 @@ replicas: 3
 # scale; lower it only for a cluster of fewer nodes.
 seeds: 3
 
-# RollingUpdate restarts the pods one at a time; `helm upgrade` then refuses to start if that would
-# stop a pod while another is down. OnDelete restarts none: a pod changes when you evict or delete it.
+# RollingUpdate restarts the pods one at a time, and waits while partitions lack a replica. OnDelete
+# restarts none: a pod changes when you evict or delete it.
 updateStrategy: RollingUpdate
 
 image:
@@ -39,6 +39,9 @@ resources:
     memory: 3Gi
 
 persistence:
+  # How many volumes each node spreads its segments over. To change it later, see the guide.
+  volumes: 1
+  # Of each volume.
   size: 100Gi
   # Empty: the cluster's default.
   storageClass: ""
@@ -77,6 +80,17 @@ tiering:
   # A Secret whose entry "credentials" has the format of ~/.aws/credentials. Empty: the keys in
   # extraEnv, or else the role of the service account, or else the role of the machine.
   credentialsSecret: ""
+
+# A Job that runs `floe cluster restore` on the volume of pod 0. It needs replicas=0 and tiering.url.
+restore:
+  enabled: false
+  # Without --accept-loss it only reports what would be kept and lost.
+  args: []
+
+mirror:
+  # A Secret whose entries, such as old.properties, are the client profiles of mirrors' sources. It is
+  # mounted at /etc/floe-mirror, where the profiles can refer to its other entries.
+  profilesSecret: ""
 
 serviceAccount:
   # Whether the chart creates the pods' service account.

@@ -20,6 +20,12 @@ app.kubernetes.io/name: floe
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 
+{{/* Of a pod that is no node, so that no Service selects it. Takes the root context and the role. */}}
+{{- define "floe.jobLabels" -}}
+app.kubernetes.io/name: floe-{{ last . }}
+app.kubernetes.io/instance: {{ (first .).Release.Name | quote }}
+{{- end -}}
+
 {{- define "floe.labels" -}}
 {{ include "floe.selectorLabels" . }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
@@ -37,6 +43,9 @@ floe.conf: |
   floe.security.tls.key-file = "/etc/floe-tls/tls.key"
   {{- end }}
   floe.node.data-dir = "/var/lib/floe"
+  {{- if gt (.Values.persistence.volumes | default 1 | int) 1 }}
+  floe.store.dirs = {{ include "floe.claims" . | replace "data" "/var/lib/floe" | splitList " " | toJson }}
+  {{- end }}
   floe.cluster.listen = "0.0.0.0:25520"
   floe.cluster.advertised-host = ${POD_NAME}".{{ include "floe.domain" . }}"
   floe.cluster.seeds = [
@@ -78,6 +87,9 @@ floe.conf: |
   floe.tiering.s3.credentials = aws-default
   {{- end }}
   {{- end }}
+  {{- if (.Values.mirror).profilesSecret }}
+  floe.mirror.profiles-dir = "/etc/floe-mirror"
+  {{- end }}
   include required("values.conf")
 values.conf: {{ .Values.config | quote }}
 {{ (.Files.Glob "files/*.sh").AsConfig }}
@@ -89,9 +101,9 @@ values.conf: {{ .Values.config | quote }}
 {{- end -}}
 
 {{/*
-Refuses a rolling update that would stop a pod while another is down. Kubernetes replaces pods from
-the highest ordinal down. With the Parallel policy it waits only for those above the next one, and
-ignores the disruption budget. So an update is safe exactly if no ready pod is above one that is down.
+Pods of the charts up to 0.3.0 have no preStop hook. This refuses a rolling update that would stop one
+of them while another pod is down. Kubernetes replaces pods from the highest ordinal down, and waits
+only for those above the next one. So that happens if a ready pod is above one that is down.
 */}}
 {{- define "floe.checkUpgrade" -}}
 {{- if and .Release.IsUpgrade (eq (include "floe.updateStrategy" .) "RollingUpdate") -}}
@@ -107,7 +119,7 @@ ignores the disruption budget. So an update is safe exactly if no ready pod is a
   {{- end -}}
   {{- if not $isReady -}}
     {{- $down = append $down $name -}}
-  {{- else if $down -}}
+  {{- else if and $down (not (dig "lifecycle" "preStop" "" (first $pod.spec.containers))) -}}
     {{- fail (printf "a rolling update would stop %s while %s is not ready. Wait until it is ready. If it needs this change, upgrade with --set updateStrategy=OnDelete (Helm 4: and --server-side=false), and delete that pod" $name (first $down)) -}}
   {{- end -}}
 {{- end -}}
@@ -131,6 +143,12 @@ ignores the disruption budget. So an update is safe exactly if no ready pod is a
 {{- end -}}
 {{- if and (.Values.serviceAccount).annotations (not (.Values.serviceAccount).create) -}}
 {{- fail "serviceAccount.annotations needs serviceAccount.create=true: the chart does not change an existing account" -}}
+{{- end -}}
+{{- if and (.Values.restore).enabled (or (gt $replicas 0) (not (.Values.tiering).url)) -}}
+{{- fail "restore.enabled needs replicas=0 and tiering.url: it fills the volume of pod 0 from the object store" -}}
+{{- end -}}
+{{- if and (.Values.restore).args (not (.Values.restore).enabled) -}}
+{{- fail "restore.args needs restore.enabled=true" -}}
 {{- end -}}
 {{- with .Values.external -}}
 {{- if and .enabled $.Values.security.secret (not .host) -}}

@@ -47,4 +47,10 @@ spec:
       ports:
         - {port: 9640}
     {{- end }}
+    - from:
+        - podSelector:
+            matchLabels:
+              {{- include "floe.jobLabels" (list . "test") | nindent 14 }}
+      ports:
+        - {port: 9092}
 {{- end }}

@@ -32,3 +32,21 @@ spec:
     - {name: kafka, port: 9092, targetPort: kafka}
     - {name: native, port: 9093, targetPort: native}
     - {name: http, port: 9640, targetPort: http}
+{{- /* The preStop hook looks up these names: NAME-ready has the ready pods, and NAME-pods all. */}}
+{{- range list "ready" "pods" }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "floe.name" $ }}-{{ . }}
+  namespace: {{ $.Release.Namespace | quote }}
+  labels:
+    {{- include "floe.labels" $ | nindent 4 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: {{ eq . "pods" }}
+  selector:
+    {{- include "floe.selectorLabels" $ | nindent 4 }}
+  ports:
+    - {name: kafka, port: 9092, targetPort: kafka}
+{{- end }}

@@ -27,7 +27,8 @@ final class FakeKubernetesApi implements AutoCloseable {
   private final List<String> groups = new ArrayList<>();
   private final HttpServer server;
 
-  /// @param pods by ordinal: `ready`, `unready`, `pending`, `terminating` or `absent`
+  /// @param pods by ordinal: `ready`, `unready`, `pending`, `terminating`, `absent`, or `hooked`
+  ///   for a ready pod with a preStop hook
   FakeKubernetesApi(String... pods) throws IOException {
     documents.put("/version", "{'major': '1', 'minor': '34', 'gitVersion': 'v1.34.0'}");
     documents.put("/api", "{'versions': ['v1']}");
@@ -68,9 +69,10 @@ final class FakeKubernetesApi implements AutoCloseable {
     String conditions =
         "'conditions': [{'type': 'Ready', 'status': '%s'}, {'type': 'Initialized', 'status': 'True'}]"
             .formatted(state.equals("unready") ? "False" : "True");
-    return "{'apiVersion': 'v1', 'kind': 'Pod', 'metadata': {%s}, 'status': {%s}}"
+    return "{'apiVersion': 'v1', 'kind': 'Pod', 'metadata': {%s}, 'spec': {'containers': [{%s}]}, 'status': {%s}}"
         .formatted(
             state.equals("terminating") ? "'deletionTimestamp': '2030-01-01T00:00:00Z'" : "",
+            state.equals("hooked") ? "'lifecycle': {'preStop': {'exec': {}}}" : "",
             state.equals("pending") ? "" : conditions);
   }
 

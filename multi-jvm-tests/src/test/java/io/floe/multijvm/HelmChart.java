@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The Helm chart, rendered for the release `floe` in the namespace `logs`. It stands in for the
 /// kubelet as far as a process needs one: it writes a pod's files and resolves its environment.
@@ -141,15 +142,12 @@ final class HelmChart {
 
   /// The pod's volume, or its claim template.
   JsonNode volume(String name) {
-    JsonNode claim = get("StatefulSet/floe").at("/spec/volumeClaimTemplates/0");
-    return claim.at("/metadata/name").asText().equals(name)
-        ? claim
-        : podTemplate()
-            .at("/spec/volumes")
-            .valueStream()
-            .filter(volume -> volume.path("name").asText().equals(name))
-            .findAny()
-            .orElseThrow();
+    return Stream.concat(
+            get("StatefulSet/floe").at("/spec/volumeClaimTemplates").valueStream(),
+            podTemplate().at("/spec/volumes").valueStream())
+        .filter(volume -> volume.findPath("name").asText().equals(name))
+        .findAny()
+        .orElseThrow();
   }
 
   private static List<String> words(Path root, JsonNode array) {

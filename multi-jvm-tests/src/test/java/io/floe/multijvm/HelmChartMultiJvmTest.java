@@ -80,6 +80,9 @@ final class HelmChartMultiJvmTest {
             "ConfigMap/floe",
             "Service/floe",
             "Service/floe-headless",
+            "Service/floe-ready",
+            "Service/floe-pods",
+            "Pod/floe-test",
             "PodDisruptionBudget/floe",
             "NetworkPolicy/floe");
     assertFields(
@@ -149,7 +152,11 @@ final class HelmChartMultiJvmTest {
         "/type=Localhost",
         "/localhostProfile=floe.json");
     // A rule with an empty list of clients would admit everyone.
-    assertThat(large.get("NetworkPolicy/floe").at("/spec/ingress")).hasSize(1);
+    JsonNode rules = large.get("NetworkPolicy/floe").at("/spec/ingress");
+    assertThat(rules.valueStream().map(rule -> rule.at("/from/0/podSelector/matchLabels")))
+        .containsExactly(
+            large.podTemplate().at("/metadata/labels"),
+            large.get("Pod/floe-test").at("/metadata/labels"));
     assertThat(settings(large, 11))
         .containsEntry("floe.node.id", "12")
         .containsEntry("floe.metadata.voters", "5")
@@ -252,6 +259,10 @@ final class HelmChartMultiJvmTest {
   void refusesValuesThatCannotWork() throws Exception {
     Map<String, String> refusals =
         Map.of(
+            "{restore: {enabled: true}, tiering: {url: 's3://logs', region: r}}",
+            "restore.enabled needs replicas=0",
+            "restore: {args: [--accept-loss]}",
+            "restore.args needs restore.enabled=true",
             "replicas: 2",
             "seeds is 3, more than replicas (2)",
             "{security: {secret: s}, replication: {keySecret: k}}",
@@ -275,6 +286,20 @@ final class HelmChartMultiJvmTest {
     }
   }
 
+  @Test
+  void givesANodeSeveralVolumesAndTheProfilesOfMirrors() throws Exception {
+    HelmChart chart = HelmChart.render("{persistence: {volumes: 3}, mirror: {profilesSecret: p}}");
+    assertThat(
+            chart.get("StatefulSet/floe").at("/spec/volumeClaimTemplates").findValuesAsText("name"))
+        .containsExactly("data", "data2", "data3");
+    assertFields(chart.volume("mirror"), "/secret/secretName=p");
+    Map<String, String> settings = settings(chart, 0);
+    assertThat(settings.get("floe.store.dirs")).matches(".*/floe,.*/floe2,.*/floe3");
+    assertThat(settings.get("floe.mirror.profiles-dir")).endsWith("/etc/floe-mirror");
+  }
+
+  /// Only pods of earlier charts, which have no preStop hook, need this check.
+  ///
   /// `updateStrategy: null` is what `--reuse-values` makes of an older release's values.
   @ParameterizedTest
   @CsvSource(
@@ -292,6 +317,7 @@ final class HelmChartMultiJvmTest {
           ready ready unready | '' | type: RollingUpdate
           unready unready unready | '' | type: RollingUpdate
           absent absent absent | '' | type: RollingUpdate
+          unready hooked hooked | '' | type: RollingUpdate
           ready ready ready | replicas: 5 | type: RollingUpdate
           ready ready ready unready ready | '' | type: RollingUpdate
           """)

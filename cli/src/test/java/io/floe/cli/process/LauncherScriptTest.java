@@ -271,12 +271,18 @@ final class LauncherScriptTest {
             .anyMatch(each -> Files.isExecutable(Path.of(each, "shellcheck"))),
         "shellcheck is not installed");
     ProcessBuilder builder = new ProcessBuilder("shellcheck").redirectErrorStream(true);
+    try (Stream<Path> files = Files.walk(Launcher.home().resolve("docker"))) {
+      files
+          .map(Path::toString)
+          .filter(name -> name.endsWith(".sh"))
+          .forEach(builder.command()::add);
+    }
     scripts().forEach(script -> builder.command().add(script.toString()));
     Stream.of(
             "tooling/distribution/src/main/archive/bin/floe",
             "docker/build",
             "docker/try",
-            "docker/helm/floe/files/node.sh")
+            "docker/try-kubernetes")
         .forEach(script -> builder.command().add(Launcher.home().resolve(script).toString()));
     Process process = builder.start();
     started.add(process);
