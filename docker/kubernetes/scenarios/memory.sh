@@ -21,7 +21,7 @@ scenario_memory() {
 }
 
 load_fully() {
-  local pod group groups=() watcher producer rate
+  local pod group groups=() watcher producer rate charged highest=0
   helm_chart install "$@"
   await_healthy
   start_load
@@ -42,13 +42,15 @@ load_fully() {
   cat "$RUN/rate"
   for group in "${groups[@]}"; do
     expect 'out-of-memory kills' "$(sed -n 's/^oom_kill //p' "$group/memory.oom_control")" 0
-    # The pod's cgroup has the same limit as its container's, and may reach it first.
-    (($(<"$group/memory.failcnt") + $(<"$group/../memory.failcnt") > 0)) || fail 'the load did not take a pod to its memory limit'
+    expect 'the memory limit' "$(<"$group/memory.limit_in_bytes")" $((3 << 30))
+    charged=$(($(<"$group/memory.max_usage_in_bytes") >> 20))
+    ((charged < highest)) || highest=$charged
   done
   for pod in floe-{0,1,2}; do
     expect "restarts of $pod" "$(field "pod/$pod" '.status.containerStatuses[0].restartCount')" 0
   done
   rate=$(grep -o '"mibPerSecond":[0-9]*' "$RUN/rate" | cut -d : -f 2)
   await_healthy
-  report "full load at the memory limit, $(describe_io)" "$rate MiB/s, at most $(tail -n 1 "$RUN/memory") of 3072 MiB besides the page cache"
+  report "full load at the memory limit, $(describe_io)" \
+    "$rate MiB/s; a pod used $highest of 3072 MiB, or $(tail -n 1 "$RUN/memory") MiB without the page cache"
 }

@@ -10,6 +10,6 @@ import org.junit.jupiter.api.Test;
 final class KubernetesDataMultiJvmTest {
   @Test
   void losesNoAcknowledgedRecordInAnyStep() throws Exception {
-    assertThat(TryKubernetes.run("restore", "memory")).hasSize(6);
+    assertThat(TryKubernetes.run("memory", "restore")).hasSize(6);
   }
 }
