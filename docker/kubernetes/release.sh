@@ -82,6 +82,18 @@ describe_io() {
   kubectl logs floe-0 | sed -n 's/^READY.*"io":"\([a-z_]*\)".*/\1/p'
 }
 
+has_other_uid() {
+  ! has_field "pod/$1" .metadata.uid "$2"
+}
+
+# The wait of `kubectl delete` can mistake a pod's replacement, which has the same name, for the pod.
+delete_pod() {
+  local uid
+  uid=$(field "pod/$1" .metadata.uid)
+  kubectl delete pod "$1" --wait=false
+  await 120 "$1 to stop" has_other_uid "$1" "$uid"
+}
+
 has_no_node() {
   [[ -z $(kubectl get pods --selector app.kubernetes.io/name=floe -o name) ]]
 }

@@ -14,7 +14,7 @@ scenario_faults() {
   report 'install, helm test, a client outside' "$(describe_io)"
 
   container=$(container_of floe-1)
-  kubectl delete pod floe-1
+  delete_pod floe-1
   await_return floe-1 "$container"
   report 'delete a pod'
 
@@ -37,7 +37,7 @@ scenario_faults() {
   sleep 2
 
   container=$(container_of floe-0) address=$(field pod/floe-0 .status.podIP)
-  kubectl delete pods --selector app.kubernetes.io/name=floe --timeout 60s
+  kubectl delete pods --selector app.kubernetes.io/name=floe --wait=false
   await_return floe-0 "$container"
   ! has_field pod/floe-0 .status.podIP "$address" || fail 'floe-0 kept its address'
   report 'delete all pods at once'
@@ -58,7 +58,7 @@ lose_address() {
   container=$(container_of "$1") process=$(process_of "$1")
   nsenter --target "$process" --net ip link set eth0 down
   kill -KILL "$process"
-  kubectl delete pod "$1" --force 2>&1
+  kubectl delete pod "$1" --force --wait=false 2>&1
   await_return "$1" "$container"
 }
 
@@ -69,7 +69,7 @@ lose_volume() {
   ask_load wait
   container=$(container_of floe-0)
   kubectl delete persistentvolumeclaim data-floe-0 --wait=false
-  kubectl delete pod floe-0
+  delete_pod floe-0
   await_return floe-0 "$container"
   floe segment verify --all
   report 'delete the volume of pod 0'

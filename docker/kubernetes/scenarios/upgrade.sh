@@ -26,7 +26,7 @@ scenario_upgrade() {
   report 'apply a rendering while pod 0 is down'
 
   admin cordon machine
-  kubectl delete pod floe-0
+  delete_pod floe-0
   kubectl scale statefulset floe --replicas 0
   await 60 'the pods to stop' has_no_node
   admin uncordon machine
@@ -39,7 +39,7 @@ scenario_upgrade() {
 apply_rendering() {
   helm_chart template --skip-tests --set seccomp.localhostProfile=floe.json |
     kubectl apply --server-side --force-conflicts -f -
-  kubectl delete pod floe-0
+  delete_pod floe-0
   await 30 'the change of floe-0' has_field pod/floe-0 .spec.securityContext.seccompProfile.localhostProfile floe.json
 }
 
@@ -48,7 +48,7 @@ apply_rendering() {
 update_while_pod_is_down() {
   local process
   admin cordon machine
-  kubectl delete pod floe-0
+  delete_pod floe-0
   process=$(process_of floe-2)
   "$@"
   await 30 'the update to begin' kubectl wait pod/floe-2 --for 'jsonpath={.metadata.deletionTimestamp}'
