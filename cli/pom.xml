@@ -30,6 +30,7 @@
     <dependency><groupId>io.floe</groupId><artifactId>floe-schemas</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-s3</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-mirror</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-tables</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

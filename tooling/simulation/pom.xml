@@ -18,6 +18,7 @@
   <dependencies>
     <dependency><groupId>io.floe</groupId><artifactId>floe-consensus</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-mirror</artifactId></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-tables</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-test-support</artifactId></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-spec</artifactId><scope>test</scope></dependency>
   </dependencies>

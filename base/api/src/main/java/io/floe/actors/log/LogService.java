@@ -12,6 +12,8 @@ import io.floe.api.mirror.MirrorMetadata;
 import io.floe.api.mirror.Mirrors;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Security;
+import io.floe.api.table.TableMetadataLog;
+import io.floe.api.table.Tables;
 import io.floe.api.tls.TlsFiles;
 import io.floe.api.transaction.Transactions;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +75,16 @@ public interface LogService {
 
   /// Null except in the node's own handle.
   default @Nullable MirrorMetadata mirrorMetadata() {
+    return null;
+  }
+
+  /// Null unless `floe-tables` is on the class path, and in the node's own handle.
+  default @Nullable Tables tables() {
+    return null;
+  }
+
+  /// Null except in the node's own handle.
+  default @Nullable TableMetadataLog tableMetadata() {
     return null;
   }
 

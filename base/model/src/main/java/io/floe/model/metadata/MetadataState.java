@@ -6,6 +6,7 @@ import io.floe.model.TopicId;
 import io.floe.model.mirror.MirrorState;
 import io.floe.model.schema.SchemaState;
 import io.floe.model.security.SecurityState;
+import io.floe.model.table.TableState;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -42,6 +43,7 @@ public final class MetadataState {
   private final TieringState tiering;
   private final SchemaState schemas;
   private final MirrorState mirrors;
+  private final TableState tables;
   private final BrokerSettings brokerSettings;
   private final PSortedMap<String, String> topicDefaults;
   private final long nextSegmentId;
@@ -66,6 +68,7 @@ public final class MetadataState {
     tiering = draft.tiering;
     schemas = draft.schemas;
     mirrors = draft.mirrors;
+    tables = draft.tables;
     brokerSettings = draft.brokerSettings;
     topicDefaults = draft.topicDefaults;
     nextSegmentId = draft.nextSegmentId;
@@ -149,6 +152,10 @@ public final class MetadataState {
 
   public MirrorState mirrors() {
     return mirrors;
+  }
+
+  public TableState tables() {
+    return tables;
   }
 
   public BrokerSettings brokerSettings() {
@@ -239,6 +246,7 @@ public final class MetadataState {
     public TieringState tiering = TieringState.NONE;
     public SchemaState schemas = SchemaState.EMPTY;
     public MirrorState mirrors = MirrorState.NONE;
+    public TableState tables = TableState.NONE;
     private BrokerSettings brokerSettings = BrokerSettings.EMPTY;
     private PSortedMap<String, String> topicDefaults = TreePMap.empty();
     private PSortedMap<String, TopicRecord> topicsByName = TreePMap.empty();
@@ -265,6 +273,7 @@ public final class MetadataState {
       tiering = state.tiering;
       schemas = state.schemas;
       mirrors = state.mirrors;
+      tables = state.tables;
       brokerSettings = state.brokerSettings;
       topicDefaults = state.topicDefaults;
       nextSegmentId = state.nextSegmentId;

@@ -1,0 +1,71 @@
+package io.floe.api.table;
+
+import io.floe.model.NodeId;
+import io.floe.model.table.TableMode;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The progress of one table.
+///
+/// @param catalog empty for the built-in one
+/// @param location empty until the table is registered
+/// @param problem why it is failing or stopped, and what to do
+/// @param worker the node that writes it; null while there is none
+/// @param lagMillis the time since the table was last known to have all committed records; 0 unless
+///   it is enabled
+/// @param contents null until its worker has loaded it
+/// @param partitions empty if its topic is gone
+public record TableStatus(
+    String name,
+    TableMode mode,
+    String catalog,
+    String location,
+    State state,
+    @Nullable String problem,
+    @Nullable NodeId worker,
+    long lagMillis,
+    @Nullable Contents contents,
+    List<Partition> partitions) {
+
+  /// What the table's worker does.
+  public enum State {
+    /// No worker has reported yet.
+    STARTING,
+    RUNNING,
+    /// The last round failed, and is repeated.
+    FAILING,
+    /// It needs an operator.
+    STOPPED,
+    /// Its topic is gone or has `floe.table=off`. It can still be read, and holds nothing back.
+    OFF,
+    DROPPING
+  }
+
+  /// The current snapshot.
+  ///
+  /// @param errorRows all that were ever written
+  /// @param skippedOffsets those whose loss an operator has accepted
+  /// @param files of data and of deletes
+  public record Contents(
+      long committedAtMillis,
+      long rows,
+      long errorRows,
+      long skippedOffsets,
+      long files,
+      long sizeBytes,
+      List<Column> columns) {}
+
+  /// A top-level column, with its Iceberg type.
+  public record Column(String name, String type) {}
+
+  /// The progress in one partition.
+  ///
+  /// @param offset the first one that is not in the table
+  /// @param endOffset the last stable offset; -1 if its leader did not answer
+  public record Partition(int partition, long offset, long endOffset) {}
+
+  /// The offsets that are not in the table, of the partitions whose end is known.
+  public long lag() {
+    return partitions.stream().mapToLong(p -> Math.max(0, p.endOffset() - p.offset())).sum();
+  }
+}

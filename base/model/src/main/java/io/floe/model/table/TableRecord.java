@@ -1,0 +1,40 @@
+package io.floe.model.table;
+
+import io.floe.model.TopicId;
+import java.util.List;
+
+/// What the cluster knows of one table. It outlives its topic.
+///
+/// @param name that of its topic
+/// @param catalog the profile of its REST catalog; empty for the built-in one
+/// @param location the URL of its directory, which no other table ever has
+/// @param clusterId the only cluster that may change its files
+/// @param version the metadata version of its last change
+/// @param metadataLocation the URL of its current metadata file; empty before the first commit
+/// @param offsets by partition, the first offset that is not in the table. With an external catalog
+///   they may trail those of the table
+/// @param hasMissedCompaction whether compaction passed these offsets while the table was off
+/// @param isDropping whether its files are being deleted
+public record TableRecord(
+    String name,
+    TopicId topic,
+    TableMode mode,
+    String catalog,
+    String location,
+    String clusterId,
+    long version,
+    String metadataLocation,
+    List<Long> offsets,
+    boolean hasMissedCompaction,
+    boolean isDropping) {
+  public static final int PARTITIONS_MAX = 1_000;
+
+  public TableRecord {
+    offsets = List.copyOf(offsets);
+  }
+
+  /// 0 for a partition that was added after the last commit.
+  public long offset(int partition) {
+    return partition < offsets.size() ? offsets.get(partition) : 0;
+  }
+}
