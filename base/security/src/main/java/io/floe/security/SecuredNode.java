@@ -16,6 +16,7 @@ import io.floe.api.mirror.Mirrors;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Access;
 import io.floe.api.security.Security;
+import io.floe.api.table.Tables;
 import io.floe.api.transaction.Transactions;
 import io.floe.security.access.NodeAccess;
 import io.floe.security.audit.AuditLog;
@@ -27,6 +28,7 @@ import io.floe.security.guard.GuardedAdmin;
 import io.floe.security.guard.GuardedGroups;
 import io.floe.security.guard.GuardedLog;
 import io.floe.security.guard.GuardedMirrors;
+import io.floe.security.guard.GuardedTables;
 import io.floe.security.guard.GuardedTransactions;
 import io.floe.security.health.SecurityHealth;
 import io.floe.security.quota.NodeQuotas;
@@ -59,6 +61,7 @@ public final class SecuredNode implements LogService, AutoCloseable {
   private volatile @Nullable Loggers loggers;
   private volatile @Nullable RouteService routes;
   private volatile @Nullable Mirrors mirrors;
+  private volatile @Nullable Tables tables;
 
   private SecuredNode(
       LogService node, Config config, Path dataDir, UnaryOperator<String> subjects) {
@@ -143,6 +146,16 @@ public final class SecuredNode implements LogService, AutoCloseable {
   @Override
   public @Nullable Mirrors mirrors() {
     return mirrors;
+  }
+
+  /// Installs what [#tables] returns.
+  public void provideTables(Tables ofNode) {
+    tables = guard == null ? ofNode : new GuardedTables(ofNode, guard);
+  }
+
+  @Override
+  public @Nullable Tables tables() {
+    return tables;
   }
 
   @Override

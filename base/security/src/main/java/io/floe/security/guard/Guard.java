@@ -7,6 +7,7 @@ import io.floe.api.log.MetadataView;
 import io.floe.api.mirror.MirrorException;
 import io.floe.api.security.Access;
 import io.floe.api.security.AccessDeniedException;
+import io.floe.api.table.TableException;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicRecord;
@@ -154,6 +155,8 @@ public final class Guard {
         && refused.reason() != GroupAdminException.Reason.OUTCOME_UNKNOWN) {
       record(change, Outcome.FAILED, refused.reason().name());
     } else if (cause instanceof MirrorException refused) {
+      record(change, Outcome.FAILED, refused.reason().name());
+    } else if (cause instanceof TableException refused) {
       record(change, Outcome.FAILED, refused.reason().name());
     } else {
       record(change, Outcome.UNKNOWN, change.detail());
