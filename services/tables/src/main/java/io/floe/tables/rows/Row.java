@@ -1,0 +1,16 @@
+package io.floe.tables.rows;
+
+import org.apache.iceberg.StructLike;
+
+/// What a record means for its table.
+///
+/// @param values in Iceberg's internal representation
+public record Row(Kind kind, StructLike values) {
+  public enum Kind {
+    VALUE,
+    /// A bad record, with its bytes and the reason. It replaces its key's row, if it has a key.
+    ERROR,
+    /// The removal of a key's row. It is not written.
+    DELETE
+  }
+}
