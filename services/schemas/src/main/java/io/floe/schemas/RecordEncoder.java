@@ -32,7 +32,7 @@ public final class RecordEncoder {
   public byte[] encode(String json) {
     try {
       byte[] payload = encoder.encode(JsonText.parseValue(json));
-      return ByteBuffer.allocate(RecordDecoder.HEADER_BYTES + payload.length)
+      return ByteBuffer.allocate(SchemaFrame.ID_BYTES + payload.length)
           .put((byte) 0)
           .putInt(id)
           .put(payload)

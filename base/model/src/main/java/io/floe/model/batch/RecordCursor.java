@@ -52,6 +52,8 @@ public final class RecordCursor {
   private int valueSize;
   private int headerCount;
   private int headersStart;
+  private int foundHeaderStart;
+  private int foundHeaderSize;
 
   RecordCursor() {}
 
@@ -264,6 +266,11 @@ public final class RecordCursor {
     return slice(valueStart, valueSize);
   }
 
+  /// Where the value begins in [#buffer()].
+  public int valuePosition() {
+    return valueStart;
+  }
+
   /// Appends the current key to `target`, without making a slice.
   public void copyKey(ByteBuffer target) {
     copy(keyStart, keySize, target);
@@ -335,6 +342,39 @@ public final class RecordCursor {
     } finally {
       at = resume;
     }
+  }
+
+  /// Says whether the record has headers with this key, and the last of them has a value. Allocates
+  /// nothing.
+  public boolean findLastHeader(byte[] key) {
+    int resume = at;
+    at = headersStart;
+    foundHeaderSize = NULL_LENGTH;
+    for (int i = 0; i < headerCount; i++) {
+      int keyLength = varint("header key length", recordEnd);
+      boolean matches = keyLength == key.length;
+      for (int k = 0; matches && k < keyLength; k++) {
+        matches = buffer.get(at + k) == key[k];
+      }
+      at += keyLength;
+      int valueLength = varint("header value length", recordEnd);
+      if (matches) {
+        foundHeaderStart = at;
+        foundHeaderSize = valueLength;
+      }
+      at += Math.max(0, valueLength);
+    }
+    at = resume;
+    return foundHeaderSize != NULL_LENGTH;
+  }
+
+  /// Where the value that [#findLastHeader] found begins in [#buffer()].
+  public int foundHeaderPosition() {
+    return foundHeaderStart;
+  }
+
+  public int foundHeaderSize() {
+    return foundHeaderSize;
   }
 
   private void skipHeader() {
