@@ -9,6 +9,7 @@ import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.admin.TieringAdmin;
 import io.floe.api.admin.TopicChange;
 import io.floe.api.admin.TopicSpec;
+import io.floe.api.table.TableMetadataLog;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
@@ -16,6 +17,7 @@ import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.MirrorCommand;
 import io.floe.consensus.metadata.core.Refusal;
+import io.floe.consensus.metadata.core.TableCommand;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.MinInsyncPolicy;
 import io.floe.model.NodeId;
@@ -34,10 +36,12 @@ import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.mirror.MirrorChange;
 import io.floe.model.mirror.MirrorTopic;
+import io.floe.model.table.TableChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -47,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Rules that depend on the caller, on liveness or on the version of this node are applied here.
 /// The state machine cannot apply them: every node must decide a committed command in the same way.
-final class MetadataChanges {
+final class MetadataChanges implements TableMetadataLog {
   private static final String INTERNAL_TOPIC =
       "the topic is internal: groups or transactions depend on it as it is";
 
@@ -58,6 +62,8 @@ final class MetadataChanges {
   private final MetadataQuorum quorum;
   private final boolean hasObjectStore;
   private final QueueDurability queues;
+  private volatile TableMetadataLog.Preflight preflight =
+      (_, _) -> completedStage(Optional.of("this node has no table service (floe-tables)"));
 
   MetadataChanges(
       NodeView node, MetadataQuorum quorum, boolean hasObjectStore, QueueDurability queues) {
@@ -237,6 +243,16 @@ final class MetadataChanges {
     return tooEarly == null
         ? run(new MirrorCommand(change, places ? avoided() : List.of()), validateOnly)
         : refused(Reason.INVALID_REQUEST, tooEarly);
+  }
+
+  @Override
+  public CompletionStage<AdminResult> change(TableChange change, boolean validateOnly) {
+    return run(new TableCommand(change), validateOnly);
+  }
+
+  @Override
+  public void providePreflight(Preflight provided) {
+    preflight = provided;
   }
 
   private boolean lacksStore(String name, @Nullable String value) {

@@ -32,6 +32,7 @@ import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.mirror.MirrorMetadata;
 import io.floe.api.peer.PeerRpc;
+import io.floe.api.table.TableMetadataLog;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.ClusterStatus;
@@ -155,6 +156,10 @@ public final class NodeAdmin implements Admin {
   /// that no operation leads to; front ends cannot see it.
   public CompletionStage<CommandResult> submit(MetadataCommand command) {
     return changes.submit(command);
+  }
+
+  public TableMetadataLog tableMetadata() {
+    return changes;
   }
 
   public MirrorMetadata mirrorMetadata() {

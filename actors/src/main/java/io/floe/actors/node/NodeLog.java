@@ -21,6 +21,7 @@ import io.floe.api.metrics.Metrics;
 import io.floe.api.mirror.MirrorMetadata;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Security;
+import io.floe.api.table.TableMetadataLog;
 import io.floe.api.tls.TlsFiles;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.ClusterStatus;
@@ -211,6 +212,11 @@ final class NodeLog implements LogService, Log {
   @Override
   public Admin admin() {
     return admin;
+  }
+
+  @Override
+  public TableMetadataLog tableMetadata() {
+    return admin.tableMetadata();
   }
 
   @Override

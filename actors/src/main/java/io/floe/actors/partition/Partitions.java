@@ -6,6 +6,7 @@ import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MirrorEvent;
 import io.floe.consensus.metadata.core.MirrorJump;
 import io.floe.consensus.metadata.core.SchemaEvent;
+import io.floe.consensus.metadata.core.TableEvent;
 import io.floe.consensus.metadata.core.TieringEvent;
 import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
 import io.floe.consensus.replication.core.lifecycle.ReplicaExchange;
@@ -100,6 +101,7 @@ public final class Partitions {
         case TieringEvent.OfChain tiering -> chainChanged(tiering.partition());
         case TieringEvent.StateSet tiering -> {}
         case SchemaEvent schemas -> {}
+        case TableEvent tables -> {}
         case MirrorEvent.TopicSet set -> mirrorChanged(set.topic());
         case MirrorEvent.PartitionSet set -> rollForJump(set.id());
         case MirrorEvent mirrors -> {}

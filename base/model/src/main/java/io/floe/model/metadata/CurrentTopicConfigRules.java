@@ -24,6 +24,9 @@ final class CurrentTopicConfigRules extends TopicConfigRules {
   static final TopicConfigRules WITH_SHARE_GROUPS =
       new CurrentTopicConfigRules(FeatureLevel.SHARE_GROUPS);
 
+  /// From [FeatureLevel#RELEASE_0_4] on.
+  static final TopicConfigRules WITH_TABLES = new CurrentTopicConfigRules(FeatureLevel.RELEASE_0_4);
+
   static final List<TopicConfig> REMOVED_IN_KAFKA_4 =
       List.of(
           IgnoredTopicConfigs.MESSAGE_DOWNCONVERSION_ENABLE,
@@ -47,6 +50,9 @@ final class CurrentTopicConfigRules extends TopicConfigRules {
                 IgnoredTopicConfigs.ALL,
                 level.isAtLeast(FeatureLevel.SHARE_GROUPS)
                     ? TopicConfigs.SINCE_SHARE_GROUPS
+                    : List.<TopicConfig>of(),
+                level.isAtLeast(FeatureLevel.RELEASE_0_4)
+                    ? TableConfigs.ALL
                     : List.<TopicConfig>of())
             .flatMap(List::stream)
             .toList());
@@ -59,6 +65,9 @@ final class CurrentTopicConfigRules extends TopicConfigRules {
     String problem = super.combinationProblem(topic);
     if (problem == null && hasTiering) {
       problem = TieringConfigRules.problem(topic);
+    }
+    if (problem == null) {
+      problem = TableConfigRules.combinationProblem(topic);
     }
     long minLag = topic.number(TopicConfigs.MIN_COMPACTION_LAG_MS);
     long maxLag = topic.number(TopicConfigs.MAX_COMPACTION_LAG_MS);
@@ -87,13 +96,21 @@ final class CurrentTopicConfigRules extends TopicConfigRules {
           ? null
           : setting(config, value) + " is not a Kafka version such as 2.8 or 3.0-IV1";
     }
+    if (config.equals(TableConfigs.CATALOG)) {
+      return TableConfigRules.catalogProblem(parsed);
+    }
+    if (config.equals(TableConfigs.SCHEMA_SUBJECTS)) {
+      return TableConfigRules.subjectsProblem(parsed);
+    }
     String problem = config.problem(parsed);
     return problem != null ? problem : excludedValueProblem(config, config.normalized(parsed));
   }
 
   @Override
   String normalizedValue(TopicConfig config, String value) {
-    return config.normalized(canonical(config, value));
+    String parsed = canonical(config, value);
+    // A subject may contain spaces.
+    return config.equals(TableConfigs.SCHEMA_SUBJECTS) ? parsed : config.normalized(parsed);
   }
 
   /// Kafka ignores white space around a value and around the items of a list, and the case of a

@@ -77,7 +77,8 @@ public enum FeatureLevel {
       "The schema registry stores validateNewSchemas and imported GUIDs. Protobuf schemas that count"
           + " nested messages differently get different ids.",
       "Mirrors copy the start offsets of share groups, jump over wide offset gaps, and follow a"
-          + " compacted source that has lost batches or epochs.");
+          + " compacted source that has lost batches or epochs.",
+      "Topics can have Iceberg tables (floe.table) and schema validation (floe.schema.validation).");
 
   /// The highest level that this release supports.
   public static final FeatureLevel HIGHEST = RELEASE_0_4;

@@ -60,6 +60,10 @@ public final class TableConfigs {
           List.of(),
           "The subjects of the topic's values. Empty selects TOPIC-value.");
 
+  /// The settings that [FeatureLevel#RELEASE_0_4] adds.
+  public static final List<TopicConfig> ALL =
+      List.of(TABLE, INTERVAL_MS, RETENTION_MS, CATALOG, SCHEMA_VALIDATION, SCHEMA_SUBJECTS);
+
   private TableConfigs() {}
 
   /// Null for `floe.table=off`.

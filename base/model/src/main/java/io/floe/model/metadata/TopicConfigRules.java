@@ -26,6 +26,9 @@ public abstract sealed class TopicConfigRules
   }
 
   public static TopicConfigRules at(FeatureLevel level) {
+    if (level.isAtLeast(FeatureLevel.RELEASE_0_4)) {
+      return CurrentTopicConfigRules.WITH_TABLES;
+    }
     if (level.isAtLeast(FeatureLevel.SHARE_GROUPS)) {
       return CurrentTopicConfigRules.WITH_SHARE_GROUPS;
     }

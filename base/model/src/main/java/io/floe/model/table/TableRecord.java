@@ -37,4 +37,33 @@ public record TableRecord(
   public long offset(int partition) {
     return partition < offsets.size() ? offsets.get(partition) : 0;
   }
+
+  /// The table after a commit by the cluster `owner`.
+  public TableRecord committed(String owner, long newVersion, String file, List<Long> reached) {
+    return new TableRecord(
+        name, topic, mode, catalog, location, owner, newVersion, file, reached, false, isDropping);
+  }
+
+  public TableRecord dropping(long newVersion) {
+    return with(clusterId, newVersion, hasMissedCompaction, true);
+  }
+
+  public TableRecord withMissedCompaction(long newVersion) {
+    return with(clusterId, newVersion, true, isDropping);
+  }
+
+  private TableRecord with(String owner, long newVersion, boolean hasMissed, boolean drops) {
+    return new TableRecord(
+        name,
+        topic,
+        mode,
+        catalog,
+        location,
+        owner,
+        newVersion,
+        metadataLocation,
+        offsets,
+        hasMissed,
+        drops);
+  }
 }

@@ -98,6 +98,7 @@ import io.floe.model.bytes.Format;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.mirror.MirrorChange;
 import io.floe.model.schema.SchemaChange;
+import io.floe.model.table.TableChange;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Supplier;
@@ -294,6 +295,11 @@ public final class CommandCodec {
               MirrorCommand.class,
               list(VAR_INT, NODE).named("avoid"),
               deferred(MirrorChange.class, () -> MirrorCodec.CHANGES.format()))
+          .add(
+              46,
+              c -> TableCodec.CHANGES.versionOf(c.change()),
+              TableCommand.class,
+              deferred(TableChange.class, () -> TableCodec.CHANGES.format()))
           .build();
 
   private CommandCodec() {}

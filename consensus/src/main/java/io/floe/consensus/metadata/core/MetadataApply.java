@@ -135,6 +135,8 @@ final class MetadataApply {
         draft.nextProducerId = min;
       }
       case MirrorEvent _ -> {}
+      case TableEvent.TableSet set -> draft.tables = state.tables().with(set.table());
+      case TableEvent.TableRemoved(String name) -> draft.tables = state.tables().without(name);
       case TieringEvent.StateSet set -> draft.tiering = set.state();
       case TieringEvent.OfChain change -> {
         TopicRecord topic = topic(draft, change.partition().topic(), event);

@@ -17,6 +17,7 @@ import static io.floe.consensus.metadata.core.MetadataFormats.sortedMap;
 import static io.floe.consensus.metadata.core.MetadataVersion.V1;
 import static io.floe.consensus.metadata.core.MetadataVersion.V10;
 import static io.floe.consensus.metadata.core.MetadataVersion.V11;
+import static io.floe.consensus.metadata.core.MetadataVersion.V14;
 import static io.floe.consensus.metadata.core.MetadataVersion.V2;
 import static io.floe.consensus.metadata.core.MetadataVersion.V3;
 import static io.floe.consensus.metadata.core.MetadataVersion.V4;
@@ -157,6 +158,8 @@ public final class MetadataCodec {
               SchemaEvent.class,
               SchemaCodec.CHANGES.format())
           .add(42, MirrorCodec.EVENTS.versions(), MirrorCodec.EVENTS.format())
+          .add(43, V14, TableEvent.TableSet.class, TableCodec.TABLE)
+          .add(44, V14, TableEvent.TableRemoved.class, TEXT)
           .build();
 
   private MetadataCodec() {}

@@ -58,6 +58,7 @@ public sealed interface MetadataCommand
         MetadataCommand.SecurityCommand,
         MetadataCommand.CompactionCommand,
         MirrorCommand,
+        TableCommand,
         SchemaCommand,
         TieringCommand {
 

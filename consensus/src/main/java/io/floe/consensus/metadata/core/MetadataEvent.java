@@ -53,6 +53,7 @@ public sealed interface MetadataEvent
         MetadataEvent.SecurityEvent,
         MetadataEvent.CompactionEvent,
         MirrorEvent,
+        TableEvent,
         SchemaEvent,
         TieringEvent {
 

@@ -47,6 +47,7 @@ import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReservedTopic;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TableConfigRules;
 import io.floe.model.metadata.TopicConfigRules;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
@@ -123,6 +124,7 @@ public final class MetadataMachine {
       case SecurityCommand security -> SecurityDecision.decide(state, security);
       case SchemaCommand schemas -> schemas.decide(state);
       case MirrorCommand mirrors -> MirrorDecision.decide(state, mirrors);
+      case TableCommand table -> new TableDecision(state).decide(table.change());
       case TieringCommand tiering -> TieringDecision.decide(state, tiering, rules);
       case CompactionCommand compaction -> CompactionDecision.decide(state, compaction);
     };
@@ -345,6 +347,9 @@ public final class MetadataMachine {
                 0)
             .withDefaults(state.topicDefaults());
     String combination = rules.combinationProblem(topic);
+    if (combination == null) {
+      combination = TableConfigRules.sizeProblem(topic, command.partitions());
+    }
     if (combination != null) {
       return refused(INVALID_CONFIG, combination);
     }
@@ -406,6 +411,10 @@ public final class MetadataMachine {
               + " partitions; "
               + command.partitions()
               + " is not more");
+    }
+    String ofTable = TableConfigRules.growthProblem(state.tables(), topic, command.partitions());
+    if (ofTable != null) {
+      return refused(INVALID_PARTITIONS, ofTable);
     }
     Refusal problem = partitionsProblem(state, command.partitions(), present);
     int count = command.partitions() - present;
@@ -495,6 +504,9 @@ public final class MetadataMachine {
       }
     }
     String combination = rules.combinationProblem(altered);
+    if (combination == null) {
+      combination = TableConfigRules.changeProblem(state.tables(), altered);
+    }
     if (combination != null) {
       return refused(INVALID_CONFIG, combination);
     }

@@ -31,7 +31,9 @@ import io.floe.model.security.QuotaEntity;
 import io.floe.model.security.QuotaKind;
 import io.floe.model.security.SecurityState;
 import io.floe.model.security.UserRecord;
+import io.floe.model.table.TableRecord;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +66,8 @@ import org.pcollections.TreePVector;
 ///   6     end         i32 topics, i32 partitions, i32 segments; since version 8 also
 ///                     u8 hasHadUsers, i32 users, i32 ACLs, i32 quota entities; since version 12
 ///                     also i32 counted bytes of the schema registry; since version 13 also
-///                     i32 mirrors, i32 tagged ACLs, i32 mirror topics, i32 mirror partitions
+///                     i32 mirrors, i32 tagged ACLs, i32 mirror topics, i32 mirror partitions;
+///                     since version 14 also i32 tables, if there are any
 ///   7     gap         gap of the partition before it; since version 2
 ///   8     producers   producers at the start of the partition before it, i32 length, bytes; since
 ///                     version 3
@@ -80,6 +83,7 @@ import org.pcollections.TreePVector;
 ///   18    remote      of the segment before it, see [TieringCodec]; since version 11
 ///   19    schemas     see [SchemaCodec]; since version 12
 ///   20    mirrors     see [MirrorCodec]; since version 13
+///   21    table       see [TableCodec]; since version 14
 /// ```
 ///
 /// Every piece begins with its kind (u8); the other forms are those of [MetadataFormats]. A chunk
@@ -108,6 +112,7 @@ public final class MetadataSnapshot {
   private static final int REMOTE = 18;
   private static final int SCHEMAS = 19;
   private static final int MIRRORS = 20;
+  private static final int TABLE = 21;
 
   private final Consumer<byte[]> chunks;
   private final MetadataVersion version;
@@ -126,7 +131,7 @@ public final class MetadataSnapshot {
 
   /// The lowest version that can say all of a state.
   private static MetadataVersion versionOf(MetadataState state) {
-    if (SchemaCodec.needsVersion14(state.schemas())) {
+    if (SchemaCodec.needsVersion14(state.schemas()) || !state.tables().byName().isEmpty()) {
       return MetadataVersion.V14;
     }
     if (!state.mirrors().equals(MirrorState.NONE)) {
@@ -220,6 +225,8 @@ public final class MetadataSnapshot {
       MirrorEvent.describe(
           state.mirrors(), event -> MirrorCodec.EVENTS.format().write(piece(MIRRORS), event));
     }
+    Collection<TableRecord> tables = state.tables().byName().values();
+    tables.forEach(table -> TableCodec.TABLE.write(piece(TABLE), table));
     for (TopicRecord topic : state.topics()) {
       write(topic);
     }
@@ -233,6 +240,9 @@ public final class MetadataSnapshot {
     }
     if (version.isAtLeast(MetadataVersion.V13)) {
       Arrays.stream(MirrorCodec.counts(state.mirrors())).forEach(out::i32);
+    }
+    if (!tables.isEmpty()) {
+      out.i32(tables.size());
     }
     chunks.accept(out.toBytes());
   }
@@ -375,6 +385,7 @@ public final class MetadataSnapshot {
                 quotas.plus(SecurityCodec.QUOTA_ENTITY.read(in), SecurityCodec.QUOTAS.read(in));
         case SCHEMAS -> SchemaCodec.readPiece(in, schemas);
         case MIRRORS -> draft.mirrors = MirrorCodec.EVENTS.format().read(in).applyTo(draft.mirrors);
+        case TABLE -> draft.tables = draft.tables.with(TableCodec.TABLE.read(in));
         case END -> readEnd(in);
         default -> throw new MalformedBytes("metadata snapshot: unknown piece " + kind);
       }
@@ -431,6 +442,9 @@ public final class MetadataSnapshot {
       }
       if (in.version() >= MetadataVersion.V13.number()) {
         checkCounts(in, MirrorCodec.counts(draft.mirrors));
+      }
+      if (!draft.tables.byName().isEmpty()) {
+        checkCounts(in, draft.tables.byName().size());
       }
       in.end();
     }
