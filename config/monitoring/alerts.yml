@@ -252,6 +252,38 @@ groups:
           summary: "A promoted topic was written at the source of its mirror."
           runbook: docs/operating/alerts.md#floemirrorsourcewritten
 
+      - alert: FloeTableStopped
+        expr: |
+          cluster:floe_doctor_findings:max{kind="TABLE_STOPPED"} > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A table has stopped, and holds back the retention of its topic."
+          runbook: docs/operating/alerts.md#floetablestopped
+
+      - alert: FloeTableBehind
+        expr: |
+          cluster:floe_doctor_findings:max{kind=~"TABLE_FAILING|TABLE_BEHIND"} > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A table does not keep up ({{ $labels.kind }}), and holds back the retention of its topic."
+          runbook: docs/operating/alerts.md#floetablebehind
+
+      # The count belongs to the table, and moves between nodes with its worker.
+      - alert: FloeTableErrorRows
+        expr: |
+          max by (cluster, namespace, job, table) (floe_table_error_rows)
+          - min by (cluster, namespace, job, table) (min_over_time(floe_table_error_rows[30m])) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} records became error rows of table {{ $labels.table }} in 30 minutes."
+          runbook: docs/operating/alerts.md#floetableerrorrows
+
       - alert: FloeCertificateExpiring
         expr: |
           min without (name) (floe_certificate_expiry_timestamp_seconds) - time() < 14 * 24 * 3600

@@ -389,6 +389,48 @@ tests:
           - {labels: '{alertname="FloeMirrorBehind", cluster="a", kind="MIRROR_BEHIND"}', value: 1}
           - {labels: '{alertname="FloeMirrorSourceWritten", cluster="a", kind="MIRROR_SOURCE_WRITTEN"}', value: 1}
 
+  - name: tables stop, fail and fall behind
+    interval: 1m
+    input_series:
+      - series: 'floe_metadata_is_leader{job="floe", cluster="a", instance="n1"}'
+        values: 1x30
+      - series: 'floe_doctor_findings{job="floe", cluster="a", instance="n1", kind="TABLE_STOPPED", severity="ERROR"}'
+        values: 1x4 stale
+      - series: 'floe_doctor_findings{job="floe", cluster="a", instance="n1", kind="TABLE_FAILING", severity="WARN"}'
+        values: 1x15
+      - series: 'floe_doctor_findings{job="floe", cluster="a", instance="n1", kind="TABLE_BEHIND", severity="WARN"}'
+        values: 1x15
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="FloeTableStopped", cluster="a", kind="TABLE_STOPPED"}', value: 1}
+      - expr: *firing
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{alertname="FloeTableBehind", cluster="a", kind="TABLE_FAILING"}', value: 1}
+          - {labels: '{alertname="FloeTableBehind", cluster="a", kind="TABLE_BEHIND"}', value: 1}
+
+  - name: two tables move to another worker, and one gains error rows meanwhile
+    interval: 1m
+    input_series:
+      - series: 'floe_table_error_rows{job="floe", cluster="a", instance="n1", table="old"}'
+        values: 7x4 stale
+      - series: 'floe_table_error_rows{job="floe", cluster="a", instance="n2", table="old"}'
+        values: _x5 7x40
+      - series: 'floe_table_error_rows{job="floe", cluster="a", instance="n1", table="new"}'
+        values: 7x4 stale
+      - series: 'floe_table_error_rows{job="floe", cluster="a", instance="n2", table="new"}'
+        values: _x5 9x40
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="FloeTableErrorRows", cluster="a", table="new"}', value: 1}
+      - expr: *firing
+        eval_time: 40m
+        exp_samples: []
+
   - name: disks that are full in 5 and in 8 hours
     interval: 1m
     input_series:

@@ -51,7 +51,13 @@ final class PageTablesTest {
     Pattern makesFindings = Pattern.compile("(new|record) (ClusterHealth\\.)?Finding\\(");
     Set<String> kinds = new HashSet<>();
     for (String module :
-        List.of("actors", "base/api", "base/security", "services/gateway", "services/mirror")) {
+        List.of(
+            "actors",
+            "base/api",
+            "base/security",
+            "services/gateway",
+            "services/mirror",
+            "services/tables")) {
       try (Stream<Path> files = Files.walk(Launcher.home().resolve(module + "/src/main/java"))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           String source = Files.readString(file);

@@ -127,6 +127,15 @@ public enum Metric {
       Type.GAUGE, "Memory for fetches in flight and batches that are not appended yet."),
   MIRROR_TOPICS(Type.GAUGE, "Topics of a mirror in each state.", "mirror", "state"),
 
+  // Tables
+  TABLE_STATE(Type.GAUGE, "1 for the current state of a table.", "table", "state"),
+  TABLE_LAG_RECORDS(Type.GAUGE, "Committed offsets that are not in the table.", "table"),
+  TABLE_LAG_SECONDS(Type.GAUGE, "Time since the table had all committed records.", "table"),
+  TABLE_ROWS(Type.GAUGE, "Rows in the table's current snapshot.", "table"),
+  TABLE_ERROR_ROWS(Type.GAUGE, "Error rows that any node has ever written to the table.", "table"),
+  TABLE_FILES(Type.GAUGE, "Data and delete files of the table's current snapshot.", "table"),
+  TABLE_SIZE_BYTES(Type.GAUGE, "Size of the files of the table's current snapshot.", "table"),
+
   // Store
   STORE_QUEUE_DURATION_SECONDS(
       Type.HISTOGRAM,

@@ -78,6 +78,7 @@ class CatalogueTest {
           // This cluster has no TLS, and no object store: TieringRoutesTest has those metrics.
           assertThat(Metric.values())
               .filteredOn(metric -> !Scrape.needsObjectStore(metric) && !Scrape.needsMirror(metric))
+              .filteredOn(metric -> !Scrape.needsTable(metric))
               .filteredOn(metric -> !scrape.has(metric))
               .containsExactly(Metric.CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS);
         });

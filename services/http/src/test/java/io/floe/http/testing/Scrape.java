@@ -81,6 +81,10 @@ public record Scrape(List<Sample> all) {
     return metric.labels().contains("mirror");
   }
 
+  public static boolean needsTable(Metric metric) {
+    return metric.labels().contains("table");
+  }
+
   public boolean has(Metric metric, String... labels) {
     return !samples(metric, labels).isEmpty();
   }
