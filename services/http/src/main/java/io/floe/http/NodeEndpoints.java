@@ -4,6 +4,7 @@ import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.security.AccessDeniedException;
 import io.floe.http.diagnostics.Diagnostics;
+import io.floe.http.iceberg.CatalogRoutes;
 import io.floe.http.listener.Endpoints;
 import io.floe.http.listener.Limits;
 import io.floe.http.metrics.MetricsEndpoint;
@@ -49,6 +50,7 @@ final class NodeEndpoints implements Endpoints {
   synchronized Api serveWithoutListener(LogService node) {
     metrics.attach(node);
     List<Route> routes = new ArrayList<>(RegistryRoutes.all());
+    routes.addAll(CatalogRoutes.all());
     routes.addAll(
         Routes.all(
             diagnosticsRoutes(),

@@ -11,6 +11,7 @@ import io.floe.http.login.Logins;
 import io.floe.http.login.RequestLogin;
 import io.floe.http.rest.ApiRequest;
 import io.floe.http.rest.ApiResponse;
+import io.floe.http.rest.IcebergApi;
 import io.floe.http.rest.Problem;
 import io.floe.http.rest.RegistryApi;
 import io.floe.http.rest.Route;
@@ -90,6 +91,7 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
     METRICS,
     API,
     REGISTRY,
+    ICEBERG,
     CONSOLE;
 
     boolean isProbe() {
@@ -101,10 +103,10 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
         case "/livez" -> LIVENESS;
         case "/readyz" -> READINESS;
         case "/metrics" -> METRICS;
-        default ->
-            path.equals("/v1") || path.startsWith("/v1/")
-                ? API
-                : RegistryApi.contains(path) ? REGISTRY : CONSOLE;
+        case String _ when path.equals("/v1") || path.startsWith("/v1/") -> API;
+        case String _ when RegistryApi.contains(path) -> REGISTRY;
+        case String _ when IcebergApi.contains(path) -> ICEBERG;
+        default -> CONSOLE;
       };
     }
   }
@@ -117,7 +119,7 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
     String route =
         switch (area) {
           case API -> endpoints.routeName(method, path);
-          case REGISTRY -> endpoints.routeName(method, RegistryApi.normalized(path));
+          case REGISTRY, ICEBERG -> endpoints.routeName(method, RegistryApi.normalized(path));
           case CONSOLE -> method.equals("GET") ? "GET /" : "unknown";
           case LIVENESS, READINESS, METRICS -> method.equals("GET") ? "GET " + path : "unknown";
         };
@@ -136,7 +138,9 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
             new Problem(
                     405,
                     "method-not-allowed",
-                    "only the API, under /v1, has other methods than GET and HEAD")
+                    area == Area.ICEBERG
+                        ? IcebergApi.readOnlyReason(path)
+                        : "only the API, under /v1, has other methods than GET and HEAD")
                 .response()
                 .withHeader("Allow", "GET, HEAD"));
       }
@@ -178,7 +182,7 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
         RequestLogin login = begin(request);
         admitAfter(login, exchange, scrapes, () -> endpoints.metrics(login.caller(), accept));
       }
-      case API, REGISTRY -> {
+      case API, REGISTRY, ICEBERG -> {
         RequestLogin login = begin(request);
         if (logins.isRequired()
             && request.getMethod().equals("POST")
@@ -251,7 +255,10 @@ final class Dispatcher extends Handler.Abstract implements MetricSource {
   private ApiResponse api(Request request, Exchange exchange, RequestLogin login, boolean isLogin) {
     String method = Exchange.method(request);
     String sent = request.getHttpURI().getPathQuery();
-    String target = RegistryApi.contains(sent) ? RegistryApi.normalized(sent) : sent;
+    String target =
+        RegistryApi.contains(sent) || IcebergApi.contains(sent)
+            ? RegistryApi.normalized(sent)
+            : sent;
     String contentType = Objects.toString(request.getHeaders().get(HttpHeader.CONTENT_TYPE), "");
     String mediaType = contentType.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
     return bodies.withBody(

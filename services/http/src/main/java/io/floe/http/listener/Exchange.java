@@ -3,6 +3,7 @@ package io.floe.http.listener;
 import io.floe.api.Caller;
 import io.floe.api.metrics.RequestMetrics;
 import io.floe.http.rest.ApiResponse;
+import io.floe.http.rest.IcebergApi;
 import io.floe.http.rest.RegistryApi;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -110,8 +111,7 @@ final class Exchange {
         answer.status() < 400 ? RequestMetrics.NO_ERROR : Integer.toString(answer.status());
     counts.record(route, error, startNanos);
     try {
-      ByteBuffer body =
-          ByteBuffer.wrap(prepare(isForRegistry() ? RegistryApi.converted(answer) : answer));
+      ByteBuffer body = ByteBuffer.wrap(prepare(converted(answer)));
       boolean hasUnreadBody = hasUnreadBody();
       if (hasUnreadBody || departure.hasTakenInput()) {
         response.getHeaders().put(HttpHeader.CONNECTION, "close");
@@ -124,8 +124,13 @@ final class Exchange {
     }
   }
 
-  private boolean isForRegistry() {
-    return RegistryApi.contains(Objects.toString(request.getHttpURI().getPath(), ""));
+  /// The answer in the form of the API that was asked.
+  private ApiResponse converted(ApiResponse answer) {
+    String path = Objects.toString(request.getHttpURI().getPath(), "");
+    if (IcebergApi.contains(path)) {
+      return IcebergApi.converted(answer, request.getMethod().equals("HEAD"));
+    }
+    return RegistryApi.contains(path) ? RegistryApi.converted(answer) : answer;
   }
 
   private boolean hasUnreadBody() {

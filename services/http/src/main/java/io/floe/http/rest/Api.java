@@ -230,7 +230,9 @@ public final class Api {
     String hint =
         RegistryApi.contains(request.target())
             ? " of the schema registry"
-            : "; /v1/openapi.yaml lists them";
+            : IcebergApi.contains(request.target())
+                ? " of the Iceberg catalog"
+                : "; /v1/openapi.yaml lists them";
     return new Problem(
         404, "unknown-route", Problem.quote(request.target()) + " is not a route" + hint);
   }

@@ -6,6 +6,7 @@ import io.floe.http.rest.Route;
 import io.floe.http.rest.Rule;
 import io.floe.http.v1.admin.AdminRoutes;
 import io.floe.http.v1.admin.MirrorRoutes;
+import io.floe.http.v1.admin.TableRoutes;
 import io.floe.http.v1.groups.GroupRoutes;
 import io.floe.http.v1.records.RecordRoutes;
 import io.floe.http.v1.security.SecurityRoutes;
@@ -34,6 +35,7 @@ public final class Routes {
     routes.addAll(Route.allOnKafka(AdminRoutes.all(defaultReplicationFactor)));
     routes.addAll(Route.allOnKafka(StatisticsRoutes.all()));
     routes.addAll(Route.allOnKafka(MirrorRoutes.all()));
+    routes.addAll(Route.allOnKafka(TableRoutes.all()));
     routes.addAll(RecordRoutes.all());
     routes.addAll(Route.allOnKafka(GroupRoutes.all()));
     routes.addAll(Route.allOnKafka(TransactionRoutes.all()));

@@ -15,6 +15,7 @@ tags:
   - name: Transactions
   - name: Schemas
   - name: Mirrors
+  - name: Tables
   - name: Security
   - name: Diagnostics
 # The last entry is a node without security, or a client certificate.
@@ -2057,6 +2058,146 @@ paths:
               schema: {$ref: "#/components/schemas/MirrorVerification"}
         default: {$ref: "#/components/responses/Problem"}
 
+  # Tables
+
+  /v1/tables:
+    get:
+      tags: [Tables]
+      operationId: listTables
+      summary: List the Iceberg tables
+      parameters:
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: The tables whose topics the caller may describe, by name.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/TablePage"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/tables/{table}:
+    get:
+      tags: [Tables]
+      operationId: getTable
+      summary: Get a table's state, lag and columns
+      parameters:
+        - $ref: "#/components/parameters/table"
+      responses:
+        "200":
+          description: The table, as its worker reports it.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Table"}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      tags: [Tables]
+      operationId: dropTable
+      summary: Drop a table whose topic is deleted or has `floe.table=off`
+      description: >-
+        Its state is `dropping` until its files are deleted.
+      parameters:
+        - $ref: "#/components/parameters/table"
+        - name: keepFiles
+          in: query
+          description: Keep its files, and its entry in an external catalog.
+          schema: {type: boolean, default: false}
+        - $ref: "#/components/parameters/dryRun"
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/tables/{table}/flush:
+    post:
+      tags: [Tables]
+      operationId: flushTable
+      summary: Start a commit without waiting for the interval
+      description: >-
+        The table has all earlier records once it has `contents`, and each `offset` has reached the
+        `endOffset` of this response. Repeat the request if its `worker` changes.
+      parameters:
+        - $ref: "#/components/parameters/table"
+        - $ref: "#/components/parameters/dryRun"
+      responses:
+        "200":
+          description: It would start.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        "202":
+          description: It is requested.
+          headers:
+            Location: {schema: {type: string}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Table"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/tables/{table}/resume:
+    post:
+      tags: [Tables]
+      operationId: resumeTable
+      summary: Continue a stopped table
+      description: >-
+        Without `acceptLoss`, the status is 409 while the cause lasts.
+      parameters:
+        - $ref: "#/components/parameters/table"
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/TableResumption"}
+      responses:
+        "200":
+          description: The change is made, or would be.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/tables/{table}/verifications:
+    post:
+      tags: [Tables]
+      operationId: verifyTable
+      summary: Compare the table with the records that its topic still has
+      parameters:
+        - $ref: "#/components/parameters/table"
+        - $ref: "#/components/parameters/dryRun"
+      responses:
+        "200":
+          description: It would start.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Change"}
+        "202":
+          description: It has started on this node.
+          headers:
+            Location: {schema: {type: string}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/TableVerification"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/tables/{table}/verifications/{run}:
+    get:
+      tags: [Tables]
+      operationId: getTableVerification
+      summary: Get the progress or the result of a verification
+      parameters:
+        - $ref: "#/components/parameters/table"
+        - $ref: "#/components/parameters/run"
+      responses:
+        "200":
+          description: The verification.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/TableVerification"}
+        default: {$ref: "#/components/responses/Problem"}
+
 components:
   securitySchemes:
     password: {type: http, scheme: basic, description: Only over TLS.}
@@ -2155,6 +2296,7 @@ components:
       in: query
       description: A search starts no further batch after this many uncompressed bytes.
       schema: {type: integer, minimum: 1, maximum: 1073741824, default: 67108864}
+    table: {name: table, in: path, required: true, description: The name of its topic., schema: {type: string}}
     mirror: {name: mirror, in: path, required: true, schema: {type: string}}
     run: {name: run, in: path, required: true, schema: {type: string}}
     after:
@@ -4034,3 +4176,73 @@ components:
         offsetsTotal: {type: integer, format: int64}
         records: {type: integer, format: int64, description: Those that were compared on both sides.}
         detail: {type: string, nullable: true, description: "The first difference, or why it failed."}
+
+    # Tables
+
+    Table:
+      type: object
+      required: [name, mode, catalog, location, state, problem, worker, lagRecords, lagMillis, contents, partitions]
+      properties:
+        name: {type: string}
+        mode: {type: string, enum: [append, upsert, debezium]}
+        catalog: {type: string, nullable: true, description: The profile of its catalog; null for the built-in one.}
+        location: {type: string, nullable: true, description: The URL of its directory; null until it is registered.}
+        state:
+          type: string
+          enum: [starting, running, failing, stopped, "off", dropping]
+          description: A failing table retries by itself. A stopped one needs an operator.
+        problem: {type: string, nullable: true, description: Why it is failing or stopped.}
+        worker: {type: integer, nullable: true, description: The node that writes it.}
+        lagRecords: {type: integer, format: int64, description: "The offsets that it lacks, in the partitions whose end is known."}
+        lagMillis: {type: integer, format: int64, description: The time since it was last known to have all committed records.}
+        contents:
+          type: object
+          nullable: true
+          description: Its current snapshot; null until its worker has loaded one.
+          required: [committedAtMillis, rows, errorRows, skippedOffsets, files, sizeBytes, columns]
+          properties:
+            committedAtMillis: {type: integer, format: int64}
+            rows: {type: integer, format: int64}
+            errorRows: {type: integer, format: int64, description: All that were ever written.}
+            skippedOffsets: {type: integer, format: int64, description: Those whose loss an operator has accepted.}
+            files: {type: integer, format: int64}
+            sizeBytes: {type: integer, format: int64}
+            columns: {type: array, items: {$ref: "#/components/schemas/TableColumn"}}
+        partitions: {type: array, items: {$ref: "#/components/schemas/TablePartition"}}
+
+    TableColumn:
+      type: object
+      required: [name, type]
+      properties:
+        name: {type: string}
+        type: {type: string, description: Its Iceberg type.}
+
+    TablePartition:
+      type: object
+      required: [partition, offset, endOffset]
+      properties:
+        partition: {type: integer}
+        offset: {type: integer, format: int64, description: The first one that is not in the table.}
+        endOffset: {type: integer, format: int64, description: The last stable offset; -1 if the leader did not answer.}
+
+    TablePage:
+      type: object
+      required: [items, next, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Table"}}
+        next: {type: string, nullable: true}
+        total: {type: integer}
+
+    TableResumption:
+      type: object
+      properties:
+        acceptLoss: {type: boolean, default: false, description: Continue although the table will lack records.}
+
+    TableVerification:
+      type: object
+      required: [id, state, records, problems]
+      properties:
+        id: {type: string}
+        state: {type: string, enum: [running, equal, different, failed]}
+        records: {type: integer, format: int64, description: Those that were compared so far.}
+        problems: {type: array, items: {type: string}, description: "The first differences, or why it failed."}

@@ -15,7 +15,6 @@ import io.floe.http.rest.Page;
 import io.floe.http.rest.Problem;
 import io.floe.http.rest.Route;
 import io.floe.http.rest.Rule;
-import io.floe.model.NodeId;
 import io.floe.model.mirror.Mirror;
 import io.floe.model.mirror.MirrorLimits;
 import io.floe.model.mirror.MirrorSpec;
@@ -25,8 +24,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 public final class MirrorRoutes {
   private static final String ALL = "/v1/mirrors";
   private static final String ONE = ALL + "/{mirror}";
-  private static final Pattern RUN = Pattern.compile("(\\d{1,9})-(\\d{1,18})");
   private static final List<String> SPEC_FIELDS =
       List.of("source", "sourceProfile", "topics", "exclude", "groups", "acls", "rateBytes");
 
@@ -169,19 +165,12 @@ public final class MirrorRoutes {
   }
 
   private static ApiResponse verification(Call call) {
-    Matcher id = RUN.matcher(call.path("run"));
-    NodeId owner = id.matches() ? new NodeId(Integer.parseInt(id.group(1))) : null;
-    if (owner == null || call.metadata().node(owner) == null) {
-      throw Problem.unknown("verification", call.path("run"));
-    }
+    VerificationId id = VerificationId.of(call);
     return call.on(
-        owner,
+        id.owner(),
         _ ->
             ApiResponse.ok(
-                await(
-                    call,
-                    mirrors(call)
-                        .verification(call.caller(), name(call), Long.parseLong(id.group(2))))));
+                await(call, mirrors(call).verification(call.caller(), name(call), id.run()))));
   }
 
   private static String name(Call call) {

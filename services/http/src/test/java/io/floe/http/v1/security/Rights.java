@@ -41,6 +41,13 @@ final class Rights {
       POST   mirrors/{mirror}/failover?dryRun | superuser
       POST   mirrors/{mirror}/verifications?dryRun | superuser
       GET    mirrors/{mirror}/verifications/{run} | superuser
+      GET    tables | none
+      GET    tables/{table} | DESCRIBE TOPIC
+      DELETE tables/{table}?dryRun | ALTER CLUSTER
+      POST   tables/{table}/flush?dryRun | ALTER TOPIC
+      POST   tables/{table}/resume?dryRun | ALTER CLUSTER
+      POST   tables/{table}/verifications?dryRun | READ TOPIC
+      GET    tables/{table}/verifications/{run} | READ TOPIC
       GET    losses?lostNodes=1 | DESCRIBE CLUSTER
       GET    nodes | DESCRIBE CLUSTER
       GET    nodes/{node} | DESCRIBE CLUSTER
@@ -137,7 +144,7 @@ final class Rights {
     /// @param name of the topic, group or user
     String target(String name) {
       return template
-          .replaceAll("\\{(topic|group|user|transaction|subject)}", name)
+          .replaceAll("\\{(topic|group|user|transaction|subject|table)}", name)
           .replace("{node}", "2")
           .replace("{version}", "1")
           .replace("{logger}", "io.floe")
