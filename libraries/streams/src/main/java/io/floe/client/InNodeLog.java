@@ -5,18 +5,15 @@ import io.floe.actors.node.HostPort;
 import io.floe.api.group.GroupHeartbeat;
 import io.floe.api.group.Groups;
 import io.floe.api.group.Membership;
-import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.IsolatedPartition;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
 import io.floe.api.transaction.Transactions;
-import io.floe.model.Exhaustive;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
-import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
@@ -39,7 +36,7 @@ final class InNodeLog implements LogClient {
 
   private final LogService node;
   private final Log log;
-  private final Admission admission = new Admission();
+  private final InNodeAppends appends;
   private final PartitionReader reader;
   private volatile Shapes shapes;
   private @Nullable RemoteCalls others;
@@ -48,6 +45,7 @@ final class InNodeLog implements LogClient {
   InNodeLog(LogService node) {
     this.node = node;
     this.log = node.log();
+    this.appends = new InNodeAppends(node);
     this.reader = new PartitionReader(log);
     this.shapes = new Shapes(log.metadata());
   }
@@ -115,18 +113,7 @@ final class InNodeLog implements LogClient {
     TopicRecord topic = log.metadata().topic(id.topic());
     PartitionLog partition = log.partition(CALLER, id);
     if (partition != null && topic != null) {
-      FeatureLevel level = transactionalId == null ? null : log.metadata().featureLevel();
-      Admission.Result checked = admission.checkRetained(topic, batch, level);
-      if (checked instanceof Admission.Refused refused) {
-        partition.countInvalid();
-        admission.report(refused, topic, log.refusals(), CALLER);
-        onAnswer.accept(new AppendOutcome.Invalid(refused.message()));
-      } else if (checked instanceof Admission.Admitted admitted) {
-        admitted.appendTo(
-            partition, transactionalId, result -> onAnswer.accept(new AppendOutcome.Of(result)));
-      } else {
-        throw Exhaustive.unhandled(Admission.Result.class, checked);
-      }
+      appends.append(topic, partition, transactionalId, batch, onAnswer);
       return;
     }
     RemoteCalls elsewhere = elsewhere(id);

@@ -15,6 +15,7 @@ import io.floe.model.batch.Compression;
 import io.floe.model.batch.Recompression;
 import io.floe.model.batch.RecordRules;
 import io.floe.model.batch.RecordValidation;
+import io.floe.model.batch.ValueCheck;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.TopicRecord;
 import java.nio.ByteBuffer;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /// that carried a batch makes no difference.
 ///
 /// Thread-safety: any thread. A thread that serves several connections must not check a batch that
-/// [#needsDecompression] or [#needsRecompression].
+/// [#needsDecompression] or [#needsRecompression], or whose topic [#decodesValues].
 public final class Admission {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 
@@ -127,6 +128,19 @@ public final class Admission {
     }
   }
 
+  /// The batch names a schema that this node does not find in the topic's subjects, and the quorum
+  /// has not confirmed that. Unless [RegistryView#needsQuorum], the producer must send it again.
+  public record Unconfirmed() implements Result {
+    public String message() {
+      return "a value's schema is unknown to this node, and the metadata quorum does not answer";
+    }
+
+    /// The refusal after which every producer retries.
+    public AppendResult.Refused result() {
+      return new AppendResult.Refused(AppendResult.Reason.OVERLOADED, message());
+    }
+  }
+
   /// The batch must not be appended, nor sent again as it is.
   public sealed interface Refused extends Result {
     String message();
@@ -181,6 +195,10 @@ public final class Admission {
       // Without records at fault, the batch has claimed the log's own time.
       return invalid.records().isEmpty() ? null : Limit.TIMESTAMP;
     }
+    if (!invalid.records().isEmpty()) {
+      // The message may quote a value.
+      return null;
+    }
     if (invalid.message().contains(Limit.DECOMPRESSED_RECORD_BYTES.key())) {
       return Limit.DECOMPRESSED_RECORD_BYTES;
     }
@@ -203,22 +221,34 @@ public final class Admission {
         && !BatchHeader.hasCompression(batch, batch.position(), stored);
   }
 
+  /// Whether [#check] decodes the values of the topic's batches, which can take as long.
+  public static boolean decodesValues(TopicRecord topic) {
+    return TopicRules.decodesValues(topic);
+  }
+
   /// As [#check], for a caller that may send the same buffer again. [#check] would leave it marked
   /// as `LogAppendTime`, which no client may send.
   public Result checkRetained(TopicRecord topic, ByteBuffer batch) {
-    return checkRetained(topic, batch, null);
+    return check(topic, copyIfMarked(topic, batch));
   }
 
-  /// As [#check(TopicRecord,ByteBuffer,FeatureLevel)], for a buffer that may be sent again.
-  public Result checkRetained(TopicRecord topic, ByteBuffer batch, @Nullable FeatureLevel level) {
-    boolean isMarkedInPlace =
-        TopicRules.isLogAppendTime(topic) && !needsRecompression(topic, batch);
-    return check(
-        topic,
-        isMarkedInPlace
-            ? ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip()
-            : batch,
-        level);
+  /// The buffer to check in place of one that may be sent again; see [#checkRetained].
+  public static ByteBuffer copyIfMarked(TopicRecord topic, ByteBuffer batch) {
+    return TopicRules.isLogAppendTime(topic) && !needsRecompression(topic, batch)
+        ? ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip()
+        : batch;
+  }
+
+  /// As [#check(TopicRecord,ByteBuffer,FeatureLevel,RegistryView)], but waits for the quorum if the
+  /// batch needs it. It holds no decompressor meanwhile.
+  public Result checkBlocking(
+      TopicRecord topic, ByteBuffer batch, @Nullable FeatureLevel level, RegistryView registry) {
+    Result result = check(topic, batch, level, registry);
+    if (!registry.needsQuorum(result)) {
+      return result;
+    }
+    registry.askQuorum().join();
+    return check(topic, batch, level, registry);
   }
 
   /// Says whether a batch may be appended to the topic, and may change its header and CRC in place:
@@ -236,6 +266,32 @@ public final class Admission {
   ///
   /// @param level the cluster's feature level if the request has a transactional id, else null
   public Result check(TopicRecord topic, ByteBuffer batch, @Nullable FeatureLevel level) {
+    return check(topic, batch, level, SchemaValidation.UNAVAILABLE.view(subject -> false));
+  }
+
+  /// As [#check(TopicRecord,ByteBuffer,FeatureLevel)], which refuses every batch of a topic with
+  /// `floe.schema.validation`.
+  public Result check(
+      TopicRecord topic, ByteBuffer batch, @Nullable FeatureLevel level, RegistryView registry) {
+    if (!TopicRules.checksValues(topic)) {
+      return checkBatch(topic, batch, level, null);
+    }
+    try (ValueCheck values = registry.open(topic)) {
+      if (values == null) {
+        return invalid(
+            "the topic has floe.schema.validation, which needs io.floe:floe-schemas on the class"
+                + " path of the partition's leader");
+      }
+      Result result = checkBatch(topic, batch, level, values);
+      return values.hasMissedSchema() && !registry.isConfirmed() ? new Unconfirmed() : result;
+    }
+  }
+
+  private Result checkBatch(
+      TopicRecord topic,
+      ByteBuffer batch,
+      @Nullable FeatureLevel level,
+      @Nullable ValueCheck values) {
     if (topic.isInternal()) {
       return new InternalTopic("only the cluster itself writes internal topics");
     }
@@ -248,7 +304,7 @@ public final class Admission {
     if (checked instanceof BatchValidation.Refused refused) {
       return new Invalid(refused.reason(), refused.message());
     } else if (checked instanceof BatchValidation.Valid valid) {
-      return check(topic, batch, valid.info(), limit, level);
+      return checkContent(topic, batch, valid.info(), limit, level, values);
     }
     throw Exhaustive.unhandled(BatchValidation.Result.class, checked);
   }
@@ -273,12 +329,13 @@ public final class Admission {
         : null;
   }
 
-  private Result check(
+  private Result checkContent(
       TopicRecord topic,
       ByteBuffer batch,
       BatchInfo info,
       int limit,
-      @Nullable FeatureLevel level) {
+      @Nullable FeatureLevel level,
+      @Nullable ValueCheck values) {
     if (info.sizeBytes() != batch.remaining()) {
       return invalid(
           "there must be exactly one batch, behind it are "
@@ -295,8 +352,8 @@ public final class Admission {
     Compression stored = TopicRules.compression(topic);
     try {
       return stored == null || BatchHeader.hasCompression(batch, batch.position(), stored)
-          ? checkRecords(topic, batch, info)
-          : recompress(topic, batch, TopicRules.target(topic, stored), limit);
+          ? checkRecords(topic, batch, info, values)
+          : recompress(topic, batch, TopicRules.target(topic, stored), limit, values);
     } catch (CodecUnavailableException e) {
       if (isCodecFailureLogged.compareAndSet(false, true)) {
         LOG.atError()
@@ -308,9 +365,11 @@ public final class Admission {
     }
   }
 
-  private Result checkRecords(TopicRecord topic, ByteBuffer batch, BatchInfo info) {
+  private Result checkRecords(
+      TopicRecord topic, ByteBuffer batch, BatchInfo info, @Nullable ValueCheck values) {
     RecordValidation.Result checked =
-        RecordValidation.check(batch, batch.position(), TopicRules.forRecords(topic, clock));
+        RecordValidation.check(
+            batch, batch.position(), TopicRules.forRecords(topic, clock), values);
     if (checked instanceof RecordValidation.Invalid invalid) {
       return new Invalid(invalid);
     } else if (checked instanceof RecordValidation.Valid valid) {
@@ -321,9 +380,14 @@ public final class Admission {
 
   /// As in Kafka, the size limit applies to the batch as it was sent and again to the new one.
   private Result recompress(
-      TopicRecord topic, ByteBuffer sent, Recompression.Target target, int limit) {
+      TopicRecord topic,
+      ByteBuffer sent,
+      Recompression.Target target,
+      int limit,
+      @Nullable ValueCheck values) {
     RecordRules rules = TopicRules.forRecords(topic, clock);
-    Recompression.Result result = Recompression.apply(sent, sent.position(), rules, target, limit);
+    Recompression.Result result =
+        Recompression.apply(sent, sent.position(), rules, values, target, limit);
     if (result instanceof Recompression.Refused refused) {
       return new Invalid(refused.cause());
     } else if (result instanceof Recompression.Recompressed recompressed) {

@@ -27,6 +27,11 @@ public interface Log extends MetadataView {
   /// `AccessDeniedException` for a caller that may write no topic.
   CompletionStage<Long> nextProducerId(Caller caller);
 
+  /// What [Admission] needs for topics with `floe.schema.validation`.
+  default SchemaValidation schemaValidation() {
+    return SchemaValidation.UNAVAILABLE;
+  }
+
   /// Where this node's components report the requests that they refuse because of a limit.
   default LimitRefusals refusals() {
     return LimitRefusals.LOG_ONLY;

@@ -3,6 +3,7 @@ package io.floe.api.log;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.Recompression;
 import io.floe.model.batch.RecordRules;
+import io.floe.model.metadata.TableConfigs;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
@@ -19,6 +20,14 @@ final class TopicRules {
 
   static boolean isLogAppendTime(TopicRecord topic) {
     return topic.config(TopicConfigs.MESSAGE_TIMESTAMP_TYPE).equals(TopicConfigs.LOG_APPEND_TIME);
+  }
+
+  static boolean checksValues(TopicRecord topic) {
+    return !topic.config(TableConfigs.SCHEMA_VALIDATION).equals(TableConfigs.OFF);
+  }
+
+  static boolean decodesValues(TopicRecord topic) {
+    return topic.config(TableConfigs.SCHEMA_VALIDATION).equals("full");
   }
 
   /// The codec in which the topic stores batches, or null if it stores them as sent.

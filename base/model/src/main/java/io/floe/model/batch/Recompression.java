@@ -2,18 +2,18 @@ package io.floe.model.batch;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Validates the records of a batch and copies the batch with another codec, decompressing it once.
 ///
 /// The records' bytes are not decoded and encoded again, so their keys, values, headers and
 /// timestamps cannot change. Neither does the header, but for the codec, the length and the CRC.
 ///
-/// Thread-safety: any thread. A call may wait for other calls. It has a [ReaderPool] of its own, so
+/// Thread-safety: any thread. A call may wait for other calls. It uses [SharedReaders#SLOW], so
 /// that slow compression never delays the validation of batches that are stored as sent.
 ///
 /// Errors: [CodecUnavailableException]; a fault of the batch is a result.
 public final class Recompression {
-  private static final ReaderPool READERS = new ReaderPool();
 
   private Recompression() {}
 
@@ -35,13 +35,24 @@ public final class Recompression {
   /// @param batchBytesMax the most bytes that the new batch may have
   public static Result apply(
       ByteBuffer buffer, int position, RecordRules rules, Target target, int batchBytesMax) {
+    return apply(buffer, position, rules, null, target, batchBytesMax);
+  }
+
+  /// As above, and checks the values unless `values` is null.
+  public static Result apply(
+      ByteBuffer buffer,
+      int position,
+      RecordRules rules,
+      @Nullable ValueCheck values,
+      Target target,
+      int batchBytesMax) {
     try {
-      return READERS.read(
+      return SharedReaders.SLOW.read(
           buffer,
           position,
           cursor -> {
             ByteBuffer records = cursor.unread();
-            RecordValidation.Result checked = RecordValidation.check(cursor, rules);
+            RecordValidation.Result checked = RecordValidation.check(cursor, rules, values);
             if (!(checked instanceof RecordValidation.Valid valid)) {
               return new Refused((RecordValidation.Invalid) checked);
             }

@@ -3,6 +3,8 @@ package io.floe.model.batch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Checks every record of a batch that passed [BatchValidation]: the records decompress to at most
 /// [BatchReader#DECOMPRESSED_BYTES_MAX], each one decodes and meets the [RecordRules], their number
@@ -30,8 +32,8 @@ public final class RecordValidation {
 
   /// The batch must not be appended.
   ///
-  /// @param errors the first [#ERRORS_LISTED_MAX] records that lack a key or whose timestamp is out
-  ///   of range; empty if the batch fails as a whole
+  /// @param errors the first [#ERRORS_LISTED_MAX] records that break a rule; empty if the batch
+  ///   fails as a whole
   public record Invalid(BatchValidation.Reason reason, String message, List<RecordError> errors)
       implements Result {
     public Invalid {
@@ -48,14 +50,23 @@ public final class RecordValidation {
 
   /// Checks the records of the batch at `position`.
   public static Result check(ByteBuffer buffer, int position, RecordRules rules) {
+    return check(buffer, position, rules, null);
+  }
+
+  /// As above, and checks the values in the same pass unless `values` is null.
+  public static Result check(
+      ByteBuffer buffer, int position, RecordRules rules, @Nullable ValueCheck values) {
+    Function<RecordCursor, Result> reading = cursor -> check(cursor, rules, values);
     try {
-      return SharedReaders.read(buffer, position, cursor -> check(cursor, rules));
+      return values != null && values.isSlow()
+          ? SharedReaders.SLOW.read(buffer, position, reading)
+          : SharedReaders.read(buffer, position, reading);
     } catch (InvalidBatchException e) {
       return new Invalid(String.valueOf(e.getMessage()));
     }
   }
 
-  static Result check(RecordCursor cursor, RecordRules rules) {
+  static Result check(RecordCursor cursor, RecordRules rules, @Nullable ValueCheck values) {
     Violations violations = rules.equals(RecordRules.NONE) ? null : new Violations(rules);
     long maxTimestamp = Long.MIN_VALUE;
     int index = 0;
@@ -64,8 +75,12 @@ public final class RecordValidation {
       // that the last one is the count minus 1. Only 0, 1, 2 and so on meet both demands.
       for (; cursor.next(); index++) {
         maxTimestamp = Math.max(maxTimestamp, cursor.timestamp());
-        if (violations != null) {
-          violations.check(cursor, index);
+        boolean isValid = violations == null || violations.check(cursor, index);
+        String problem =
+            values != null && isValid && cursor.hasValue() ? values.problem(cursor) : null;
+        if (problem != null) {
+          violations = violations == null ? new Violations(rules) : violations;
+          violations.invalidValue(index, problem);
         }
       }
     } catch (InvalidBatchException e) {
@@ -89,7 +104,8 @@ public final class RecordValidation {
       this.rules = rules;
     }
 
-    void check(RecordCursor record, int index) {
+    /// Says whether the record is valid.
+    boolean check(RecordCursor record, int index) {
       if (record.isDecompressed() && record.recordSize() > rules.decompressedBytesMax()) {
         throw new InvalidBatchException(
             "record size",
@@ -102,6 +118,18 @@ public final class RecordValidation {
       } else if ((timestamp < rules.timestampMin() || timestamp > rules.timestampMax())
           && timestamp != NO_TIMESTAMP) {
         outOfRange(index, timestamp);
+      } else {
+        return true;
+      }
+      return false;
+    }
+
+    void invalidValue(int index, String problem) {
+      if (errors.isEmpty()) {
+        message = "record at index " + index + ": " + problem;
+      }
+      if (errors.size() < ERRORS_LISTED_MAX) {
+        errors.add(new RecordError(index, problem));
       }
     }
 

@@ -18,6 +18,9 @@ public final class SharedReaders {
 
   private static final ReaderPool POOL = new ReaderPool();
 
+  /// For recompressing and for decoding values, which must not delay other batches.
+  static final ReaderPool SLOW = new ReaderPool();
+
   private SharedReaders() {}
 
   /// Applies `reading` to the records of the batch at `position`.

@@ -5,6 +5,7 @@ import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
+import io.floe.api.log.SchemaValidation;
 import io.floe.api.security.Access;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -81,6 +82,11 @@ public final class GuardedLog implements Log {
   @Override
   public MetadataState metadata() {
     return log.metadata();
+  }
+
+  @Override
+  public SchemaValidation schemaValidation() {
+    return log.schemaValidation();
   }
 
   @Override

@@ -210,7 +210,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     // Nearly every fetch cancels its timeout: kept until they expire they would pile up.
     timer.setRemoveOnCancelPolicy(true);
     leaderWaits = new LeaderWaits(log, settings.leaderWaitMax(), jobs, System::nanoTime);
-    produce = new ProduceRequests(log, leaderWaits, settings, validators, compressors);
+    produce = new ProduceRequests(log, access, leaderWaits, settings, validators, compressors);
     producerIds = new ProducerIdRequests(log);
     fetch =
         new FetchRequests(log, leaderWaits, access, settings, responseMemory, readers, timer, jobs);

@@ -214,6 +214,8 @@ final class DeadLetters {
     }
     CompletableFuture<String> response = new CompletableFuture<>();
     switch (admission.check(DeadLetterTarget.withoutSizeLimits(topic), request.batch())) {
+      case Admission.Unconfirmed _ ->
+          throw new IllegalStateException("a dead letter was validated");
       case Admission.Refused refused -> response.complete("refused: " + refused.message());
       case Admission.Admitted admitted ->
           admitted.appendTo(log, result -> response.complete(describe(result)));

@@ -8,6 +8,7 @@ import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.log.RegistryView;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
 import io.floe.model.NodeId;
@@ -18,6 +19,7 @@ import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.schema.SubjectNames;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -176,7 +178,11 @@ public final class WriterSide implements AutoCloseable {
 
   private WriterReply append(TopicRecord topic, PartitionLog partition, ByteBuffer batch) {
     CompletableFuture<AppendResult> result = new CompletableFuture<>();
-    switch (admission.checkRetained(topic, batch)) {
+    // All that is known of the client here is that it may write this topic.
+    RegistryView registry =
+        log.schemaValidation().view(subject -> SubjectNames.topic(subject).equals(topic.name()));
+    switch (admission.checkBlocking(topic, Admission.copyIfMarked(topic, batch), null, registry)) {
+      case Admission.Unconfirmed unconfirmed -> result.complete(unconfirmed.result());
       case Admission.Refused refused -> {
         partition.countInvalid();
         admission.report(refused, topic, log.refusals(), WALRUS_CLIENT);

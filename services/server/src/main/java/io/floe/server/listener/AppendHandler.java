@@ -6,6 +6,7 @@ import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.log.RegistryView;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
 import io.floe.api.wire.Wire;
@@ -44,7 +45,9 @@ final class AppendHandler {
       return;
     }
     FeatureLevel level = produce.transactionalId() == null ? null : log.metadata().featureLevel();
-    switch (admission.check(topic, produce.batch(), level)) {
+    RegistryView registry = log.schemaValidation().view(access::maySeeSubject);
+    switch (admission.checkBlocking(topic, produce.batch(), level, registry)) {
+      case Admission.Unconfirmed unconfirmed -> answer.accept(reply(produce, unconfirmed.result()));
       case Admission.Refused refused -> {
         PartitionLog partition = log.partition(caller, id);
         if (partition != null) {

@@ -5,6 +5,7 @@ import io.floe.api.group.GroupError;
 import io.floe.api.log.MetadataView;
 import io.floe.api.security.Access;
 import io.floe.api.security.AccessDeniedException;
+import io.floe.api.security.SchemaRights;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
 import io.floe.api.wire.Wire;
@@ -38,6 +39,10 @@ final class RequestAccess {
   /// Whether anything can be denied.
   boolean isOn() {
     return access.isOn() && !caller.isTrusted();
+  }
+
+  boolean maySeeSubject(String subject) {
+    return new SchemaRights(access, caller).maySee(subject);
   }
 
   /// Has no default, so that a new request does not compile without its rule.

@@ -1,7 +1,7 @@
 package io.floe.gateway.kafka.produce;
 
 import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -25,7 +25,7 @@ public final class ConnectionQueues {
 
   /// A task stays at the head of its queue while it runs, and an empty queue is removed. A queue is
   /// changed only inside the map's atomic operations.
-  private final ConcurrentMap<Long, Queue<Task>> queues = new ConcurrentHashMap<>();
+  private final ConcurrentMap<Long, Deque<Task>> queues = new ConcurrentHashMap<>();
 
   /// Whether every task of the connection has finished.
   public boolean isIdle(long connection) {
@@ -47,13 +47,27 @@ public final class ConnectionQueues {
         connection,
         (_, present) -> {
           isFirst[0] = present == null;
-          Queue<Task> queue = present == null ? new ArrayDeque<>() : present;
+          Deque<Task> queue = present == null ? new ArrayDeque<>() : present;
           queue.add(task);
           return queue;
         });
     if (isFirst[0]) {
       start(connection, task);
     }
+  }
+
+  /// As [#addAfter], but ahead of all waiting tasks. Only the connection's running task may call
+  /// it.
+  void continueAfter(
+      long connection, CompletableFuture<?> ready, Executor executor, Runnable work) {
+    queues.computeIfPresent(
+        connection,
+        (_, queue) -> {
+          Task running = queue.remove();
+          queue.addFirst(new Task(ready, executor, work));
+          queue.addFirst(running);
+          return queue;
+        });
   }
 
   private void start(long connection, Task head) {

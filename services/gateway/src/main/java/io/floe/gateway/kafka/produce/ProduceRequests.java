@@ -4,6 +4,9 @@ import io.floe.api.limits.Limit;
 import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.Log;
+import io.floe.api.log.RegistryView;
+import io.floe.api.security.Access;
+import io.floe.api.security.SchemaRights;
 import io.floe.api.transaction.TransactionalWrite;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.KafkaErrors;
@@ -32,6 +35,7 @@ import io.floe.model.transaction.TransactionError;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,9 +71,10 @@ import org.slf4j.LoggerFactory;
 /// keep their order while several requests wait for the quorum. Uncompressed batches are validated
 /// and appended on the network thread. A request with a compressed batch goes to the validation
 /// threads, and so does every request that follows it before the connection's queue is empty.
-/// Batches that change their codec pass through the same queue, but run on the compression threads.
-/// A batch for a partition that is between leaders waits in that queue too, and is then appended or
-/// refused with the new leader's address.
+/// Batches that change their codec, or whose values are decoded, pass through the same queue, but
+/// run on the compression threads. A batch for a partition that is between leaders waits in that
+/// queue too, and is then appended or refused with the new leader's address. A batch with an
+/// unknown schema waits there for the metadata quorum.
 ///
 /// `acks=1` waits for the quorum as well: a safe superset.
 ///
@@ -90,6 +95,7 @@ public final class ProduceRequests {
   private static final long HAND_OVER_MILLIS = 500;
 
   private final Log log;
+  private final Access access;
   private final LeaderWaits leaderWaits;
   private final Partitions partitions;
   private final Admission admission;
@@ -98,9 +104,10 @@ public final class ProduceRequests {
   private final Executor compressors;
 
   /// @param validators threads that decompress
-  /// @param compressors threads that recompress, which can take seconds for one batch
+  /// @param compressors threads that recompress and decode, which can take seconds for one batch
   public ProduceRequests(
       Log log,
+      Access access,
       LeaderWaits leaderWaits,
       GatewaySettings settings,
       Executor validators,
@@ -108,6 +115,7 @@ public final class ProduceRequests {
     this.validators = validators;
     this.compressors = compressors;
     this.log = log;
+    this.access = access;
     this.leaderWaits = leaderWaits;
     this.partitions = new Partitions(log);
     this.admission = new Admission(settings.batchBytesMax());
@@ -136,11 +144,12 @@ public final class ProduceRequests {
         pending.fail(i, refusal, refusal.message());
         continue;
       }
-      if (pending.needsRecompression(i, lookup) || awaitedVacancy(lookup) != null) {
+      if (pending.isSlow(i, lookup)
+          || awaitedVacancy(lookup) != null
+          || !tryAppend(pending, i, lookup)) {
         appendOnOtherThreads(pending, i);
         return;
       }
-      append(pending, i, lookup);
     }
     pending.begun();
   }
@@ -156,7 +165,7 @@ public final class ProduceRequests {
       Lookup lookup = pending.find(i);
       Vacancy vacancy = awaitedVacancy(lookup);
       if (vacancy == null) {
-        threads = pending.needsRecompression(i, lookup) ? compressors : validators;
+        threads = pending.isSlow(i, lookup) ? compressors : validators;
         enqueueAppend(pending, i, threads);
       } else {
         held.put(i, vacancy);
@@ -168,8 +177,8 @@ public final class ProduceRequests {
       held.forEach(
           (i, vacancy) -> {
             TopicRecord topic = log.metadata().topic(vacancy.partition().topic());
-            boolean isRecompressed = topic != null && pending.needsRecompression(i, topic);
-            enqueueAppend(pending, i, isRecompressed ? compressors : validators);
+            boolean isSlow = topic != null && pending.isSlow(i, topic);
+            enqueueAppend(pending, i, isSlow ? compressors : validators);
           });
     }
     enqueue(
@@ -193,41 +202,60 @@ public final class ProduceRequests {
   }
 
   private void enqueueAppend(Pending pending, int i, Executor threads) {
+    enqueue(pending.call, threads, () -> appendInQueue(pending, i));
+  }
+
+  private void appendInQueue(Pending pending, int i) {
     // The partition may have another writer by the time the task runs.
-    enqueue(pending.call, threads, () -> append(pending, i, pending.find(i)));
+    Lookup lookup = pending.find(i);
+    if (!tryAppend(pending, i, lookup)) {
+      queues.continueAfter(
+          pending.call.exchange().connectionNumber(),
+          pending.registry.askQuorum(),
+          pending.isSlow(i, lookup) ? compressors : validators,
+          task(pending.call, () -> appendInQueue(pending, i)));
+    }
+  }
+
+  private void enqueue(Call<?> call, Executor threads, Runnable step) {
+    queues.add(call.exchange().connectionNumber(), threads, task(call, step));
   }
 
   /// A failure closes the connection: the outcome is unknown, and the client must not wait for it.
-  private void enqueue(Call<?> call, Executor threads, Runnable step) {
+  private static Runnable task(Call<?> call, Runnable step) {
     Exchange exchange = call.exchange();
-    queues.add(
-        exchange.connectionNumber(),
-        threads,
-        () -> {
-          try {
-            call.time().measure(step);
-          } catch (RuntimeException | Error e) {
-            exchange.answer(
-                new Answer.Hangup(
-                    Errors.UNKNOWN_SERVER_ERROR.name(), "a produce request failed: " + e));
-            LOG.atWarn()
-                .addKeyValue("peer", exchange.connectionId())
-                .setCause(e)
-                .log("a produce request failed");
-          }
-        });
+    return () -> {
+      try {
+        call.time().measure(step);
+      } catch (RuntimeException | Error e) {
+        exchange.answer(
+            new Answer.Hangup(
+                Errors.UNKNOWN_SERVER_ERROR.name(), "a produce request failed: " + e));
+        LOG.atWarn()
+            .addKeyValue("peer", exchange.connectionId())
+            .setCause(e)
+            .log("a produce request failed");
+      }
+    };
   }
 
-  private void append(Pending pending, int i, Lookup lookup) {
+  /// Returns false, and leaves the batch unanswered, if it must wait for the metadata quorum.
+  private boolean tryAppend(Pending pending, int i, Lookup lookup) {
     switch (lookup) {
       case Lookup.NotServed not -> pending.fail(i, not);
       case Lookup.Served served -> {
         PartitionId id = served.log().id();
-        if (!pending.isFirstOf(id)) {
+        if (!pending.isFirstOf(id, i)) {
           pending.fail(i, Errors.INVALID_REQUEST, "partition " + id + " is twice in the request");
-          return;
+          return true;
         }
-        Admission.Admitted admitted = checked(pending, i, served);
+        ByteBuffer batch = bytes(pending.items.get(i).records());
+        FeatureLevel level = pending.write == null ? null : log.metadata().featureLevel();
+        Admission.Result checked = admission.check(served.topic(), batch, level, pending.registry);
+        if (pending.registry.needsQuorum(checked)) {
+          return false;
+        }
+        Admission.Admitted admitted = admitted(pending, i, served, batch, checked);
         if (admitted != null) {
           Exchange exchange = pending.call.exchange();
           BatchKind kind = admitted.info().kind();
@@ -242,6 +270,7 @@ public final class ProduceRequests {
         }
       }
     }
+    return true;
   }
 
   private static ByteBuffer bytes(@Nullable BaseRecords records) {
@@ -249,10 +278,14 @@ public final class ProduceRequests {
   }
 
   /// The batch to append, or null after saying what is wrong with it.
-  private Admission.@Nullable Admitted checked(Pending pending, int i, Lookup.Served served) {
-    ByteBuffer batch = bytes(pending.items.get(i).records());
-    FeatureLevel level = pending.write == null ? null : log.metadata().featureLevel();
-    return switch (admission.check(served.topic(), batch, level)) {
+  private Admission.@Nullable Admitted admitted(
+      Pending pending, int i, Lookup.Served served, ByteBuffer batch, Admission.Result checked) {
+    return switch (checked) {
+      case Admission.Unconfirmed unconfirmed -> {
+        Errors error = KafkaErrors.of(unconfirmed.result().reason());
+        refuse(pending, i, served, batch, new Outcome.Failed(error, unconfirmed.message()));
+        yield null;
+      }
       case Admission.Refused refused -> {
         served.log().countInvalid();
         admission.report(
@@ -261,13 +294,7 @@ public final class ProduceRequests {
             Limit.KAFKA_BATCH_BYTES,
             log.refusals(),
             pending.call.caller());
-        Outcome.Failed failed = failed(refused);
-        BatchInfo first = firstToComeAgain(batch, failed.error());
-        if (first == null) {
-          pending.finish(i, failed);
-        } else {
-          served.log().refused(first, () -> pending.finish(i, failed));
-        }
+        refuse(pending, i, served, batch, failed(refused));
         yield null;
       }
       case Admission.Admitted admitted -> {
@@ -287,6 +314,16 @@ public final class ProduceRequests {
     };
   }
 
+  private static void refuse(
+      Pending pending, int i, Lookup.Served served, ByteBuffer batch, Outcome.Failed failed) {
+    BatchInfo first = firstToComeAgain(batch, failed.error());
+    if (first == null) {
+      pending.finish(i, failed);
+    } else {
+      served.log().refused(first, () -> pending.finish(i, failed));
+    }
+  }
+
   private static Outcome.Failed failed(Admission.Refused refused) {
     List<BatchIndexAndErrorMessage> records = new ArrayList<>();
     if (refused instanceof Admission.Invalid invalid) {
@@ -304,11 +341,14 @@ public final class ProduceRequests {
   /// null.
   private static @Nullable BatchInfo firstToComeAgain(ByteBuffer batch, Errors error) {
     int position = batch.position();
-    boolean comesAgain = error == Errors.MESSAGE_TOO_LARGE || error == Errors.CORRUPT_MESSAGE;
+    // A retry is certain, so this also holds for a producer that begins in mid-sequence.
+    boolean isRetried = error == Errors.REQUEST_TIMED_OUT;
+    boolean comesAgain =
+        isRetried || error == Errors.MESSAGE_TOO_LARGE || error == Errors.CORRUPT_MESSAGE;
     if (!comesAgain
         || batch.remaining() < BatchHeader.SIZE_BYTES
         || BatchHeader.producerId(batch, position) < 0
-        || BatchHeader.baseSequence(batch, position) != 0) {
+        || (!isRetried && BatchHeader.baseSequence(batch, position) != 0)) {
       return null;
     }
     return new BatchInfo(
@@ -317,7 +357,7 @@ public final class ProduceRequests {
         0,
         BatchHeader.producerId(batch, position),
         BatchHeader.producerEpoch(batch, position),
-        0);
+        BatchHeader.baseSequence(batch, position));
   }
 
   /// One partition's part of a request.
@@ -366,10 +406,14 @@ public final class ProduceRequests {
     /// One more than there are parts, so that it is not finished before all were begun.
     private final AtomicInteger missing;
 
-    private final Set<PartitionId> seen = new HashSet<>();
+    private final Map<PartitionId, Integer> firstItems = new HashMap<>();
+    private final RegistryView registry;
 
     Pending(Call<ProduceRequest> call) {
       this.call = call;
+      registry =
+          log.schemaValidation()
+              .view(subject -> new SchemaRights(access, call.caller()).maySee(subject));
       String id = call.request().transactionalId();
       write =
           id == null
@@ -404,16 +448,18 @@ public final class ProduceRequests {
           : partitions.find(call, item.topicName(), item.index());
     }
 
-    boolean needsRecompression(int i, Lookup lookup) {
-      return lookup instanceof Lookup.Served served && needsRecompression(i, served.topic());
+    boolean isSlow(int i, Lookup lookup) {
+      return lookup instanceof Lookup.Served served && isSlow(i, served.topic());
     }
 
-    boolean needsRecompression(int i, TopicRecord topic) {
-      return Admission.needsRecompression(topic, bytes(items.get(i).records()));
+    boolean isSlow(int i, TopicRecord topic) {
+      return Admission.decodesValues(topic)
+          || Admission.needsRecompression(topic, bytes(items.get(i).records()));
     }
 
-    boolean isFirstOf(PartitionId id) {
-      return seen.add(id);
+    boolean isFirstOf(PartitionId id, int i) {
+      Integer first = firstItems.putIfAbsent(id, i);
+      return first == null || first == i;
     }
 
     void fail(int i, Errors error, @Nullable String message) {

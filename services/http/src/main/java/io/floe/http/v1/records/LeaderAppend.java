@@ -4,6 +4,7 @@ import io.floe.api.Caller;
 import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.log.RegistryView;
 import io.floe.http.rest.ApiRequest;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Call;
@@ -105,13 +106,15 @@ final class LeaderAppend {
     UUID topicId = new UUID(body.getLong(), body.getLong());
     TopicRecord topic = call.metadata().topic(new TopicId(topicId));
     List<CompletableFuture<Result>> results = new ArrayList<>();
+    // The node that took the request has checked it too, and has explained any refusal.
+    RegistryView registry = call.node().log().schemaValidation().view(_ -> false);
     while (body.hasRemaining()) {
       int partition = body.getInt();
       ByteBuffer batch = body.slice(body.position(), BatchHeader.sizeBytes(body, body.position()));
       body.position(body.position() + batch.remaining());
       PartitionLog log = Leaders.local(call, topicId, partition);
       if (topic != null && log != null) {
-        results.add(append(log, admission.check(topic, batch)));
+        results.add(append(log, admission.checkBlocking(topic, batch, null, registry)));
       }
     }
     return new Response(results.stream().map(CompletableFuture::join).toList());
@@ -123,6 +126,8 @@ final class LeaderAppend {
     switch (checked) {
       case Admission.Admitted admitted ->
           admitted.appendTo(log, appended -> result.complete(result(partition, appended)));
+      case Admission.Unconfirmed unconfirmed ->
+          result.complete(result(partition, unconfirmed.result()));
       case Admission.Refused refused -> {
         log.countInvalid();
         result.complete(Result.of(partition, Outcome.REFUSED, refused.message()));

@@ -2,6 +2,8 @@ package io.floe.http.v1.records;
 
 import io.floe.api.log.Admission;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.log.RegistryView;
+import io.floe.api.security.SchemaRights;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Call;
 import io.floe.http.rest.Problem;
@@ -60,10 +62,17 @@ final class Produce {
     List<NewRecord> records = ProduceBody.parse(call, topic);
     SortedMap<Integer, List<Integer>> indexes = assignPartitions(call, topic, records);
     Map<Integer, ByteBuffer> batches = new HashMap<>();
+    SchemaRights rights = new SchemaRights(call.node().security().access(), call.caller());
+    RegistryView registry = call.node().log().schemaValidation().view(rights::maySee);
     indexes.forEach(
         (partition, members) -> {
           ByteBuffer batch = batch(records, members);
-          if (admission.checkRetained(topic, batch) instanceof Admission.Refused refused) {
+          Admission.Result checked =
+              admission.checkBlocking(topic, Admission.copyIfMarked(topic, batch), null, registry);
+          if (checked instanceof Admission.Unconfirmed unconfirmed) {
+            throw Problem.unavailable("nothing is written; " + unconfirmed.message());
+          }
+          if (checked instanceof Admission.Refused refused) {
             PartitionLog log = Leaders.local(call, topic.id().value(), partition);
             if (log != null) {
               log.countInvalid();

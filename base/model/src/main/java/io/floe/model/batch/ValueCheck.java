@@ -1,0 +1,21 @@
+package io.floe.model.batch;
+
+import org.jspecify.annotations.Nullable;
+
+/// Checks the values of one batch against their topic's schemas.
+///
+/// Thread-safety: none.
+public interface ValueCheck extends AutoCloseable {
+  /// Why the current record's value, which is not null, is refused; or null. After it has refused a
+  /// value, a check may skip the others.
+  @Nullable String problem(RecordCursor record);
+
+  /// Whether it decodes the values, which can take seconds.
+  boolean isSlow();
+
+  /// Whether it has refused a schema id or GUID that a newer registry may allow.
+  boolean hasMissedSchema();
+
+  @Override
+  void close();
+}
