@@ -30,6 +30,7 @@ import io.floe.cli.security.SecurityCommand;
 import io.floe.cli.security.UserCommand;
 import io.floe.cli.segment.SegmentCommand;
 import io.floe.cli.start.StartCommand;
+import io.floe.cli.table.TableCommand;
 import io.floe.cli.tiering.TieringCommand;
 import io.floe.cli.topic.TopicCommand;
 import io.floe.cli.transaction.TransactionCommand;
@@ -69,6 +70,7 @@ import picocli.CommandLine.Spec;
       TieringCommand.class,
       SchemaCommand.class,
       MirrorCommand.class,
+      TableCommand.class,
       GroupCommand.class,
       TransactionCommand.class,
       SecurityCommand.class,

@@ -12,6 +12,7 @@ import picocli.CommandLine.Mixin;
     subcommands = {
       SchemaRegisterCommand.class,
       SchemaCheckCommand.class,
+      SchemaInferCommand.class,
       SchemaListCommand.class,
       SchemaGetCommand.class,
       SchemaDeleteCommand.class,
