@@ -16,6 +16,8 @@ import { subjectPage } from './pages/schemas/subject.js';
 import { aclsPage } from './pages/security/acls.js';
 import { quotasPage } from './pages/security/quotas.js';
 import { usersPage } from './pages/security/users.js';
+import { tablesPage } from './pages/tables/list.js';
+import { tablePage } from './pages/tables/table.js';
 import { topicsPage } from './pages/topics/list.js';
 import { isTopicTab, topicPage } from './pages/topics/topic.js';
 import { transactionsPage } from './pages/transactions/list.js';
@@ -52,6 +54,8 @@ function route(view) {
   if (section === 'transactions' && length === 2) return transactionPage(view, name);
   if (section === 'schemas' && length === 1) return subjectsPage(view);
   if (section === 'schemas' && length === 2) return subjectPage(view, name);
+  if (section === 'tables' && length === 1) return tablesPage(view);
+  if (section === 'tables' && length === 2) return tablePage(view, name);
   if (section === 'mirrors' && length === 1) return mirrorsPage(view);
   if (section === 'mirrors' && length === 2) return mirrorPage(view, name);
   if (section === 'topics' && length === 1) return topicsPage(view);

@@ -15,6 +15,7 @@ const PATHS = {
   gauge: 'M3.4 13a6.25 6.25 0 1 1 9.2 0M8 9l2.75-3.25',
   leave: 'M6.5 2.5h-4v11h4M6.5 8H14M11 5l3 3-3 3',
   document: 'M3.5 1.75h6l3 3v9.5h-9zM6 8h4M6 11h4',
+  table: 'M2 2.5h12v11H2zM2 6h12M2 9.75h12M6 6v7.5',
   ok: `${CIRCLE}M5.25 8.25l2 2 3.5-4`,
   info: `${CIRCLE}M8 7.5V11M8 5h.01`,
   warning: 'M8 2l6.5 11.5h-13zM8 6.5v3M8 11.5h.01',

@@ -21,6 +21,7 @@ export const SECTIONS = /** @type {const} */ ([
   ['nodes', 'Nodes', 'nodes', 'describe'],
   ['topics', 'Topics', 'topics', null],
   ['schemas', 'Schemas', 'document', null],
+  ['tables', 'Tables', 'table', null],
   ['groups', 'Groups', 'groups', null],
   ['transactions', 'Transactions', 'transactions', null],
   ['mirrors', 'Mirrors', 'copy', 'describe'],
