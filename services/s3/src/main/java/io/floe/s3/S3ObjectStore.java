@@ -140,19 +140,35 @@ public final class S3ObjectStore implements ObjectStore {
 
   /// Whether a complete listing confirms the object's size, which is -1 if it is missing.
   private boolean isListedAs(String name, LongPredicate size) {
-    AtomicLong listed = new AtomicLong(-1);
     try {
-      listNames(
-          name,
-          (each, sizeBytes) -> {
-            if (each.equals(name)) {
-              listed.set(sizeBytes);
-            }
-          });
+      return size.test(listedSize(name));
     } catch (ObjectStoreException _) {
       return false;
     }
-    return size.test(listed.get());
+  }
+
+  private long listedSize(String name) throws ObjectStoreException {
+    AtomicLong listed = new AtomicLong(-1);
+    listNames(
+        name,
+        (each, sizeBytes) -> {
+          if (each.equals(name)) {
+            listed.set(sizeBytes);
+          }
+        });
+    return listed.get();
+  }
+
+  @Override
+  public long sizeBytes(String key) throws ObjectStoreException {
+    String name = root + ObjectKeys.requireKey(key);
+    long sizeBytes = listedSize(name);
+    if (sizeBytes < 0) {
+      throw new ObjectStoreException(
+          ObjectStoreException.Kind.NOT_FOUND,
+          "cannot read " + url(name) + ": the object does not exist");
+    }
+    return sizeBytes;
   }
 
   private enum Received {

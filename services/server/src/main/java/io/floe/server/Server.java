@@ -11,6 +11,7 @@ import io.floe.api.admin.Loggers;
 import io.floe.api.spi.GatewayProvider;
 import io.floe.api.spi.ListenException;
 import io.floe.api.spi.MirrorProvider;
+import io.floe.api.spi.TableProvider;
 import io.floe.model.InvalidSettingsException;
 import io.floe.security.SecuredNode;
 import io.floe.security.settings.ListenerSecurity;
@@ -82,6 +83,7 @@ public final class Server implements AutoCloseable {
       api.provideLoggers(loggers);
       ServerSecurity.reportPorts(api, settings, listeners);
       mirrors = startMirrors(node, api, settings);
+      startTables(node, api, settings);
       serve(listeners, api);
       isStarted = true;
       return new Server(node, api, listeners, mirrors, settings);
@@ -112,6 +114,9 @@ public final class Server implements AutoCloseable {
     ServiceLoader.load(MirrorProvider.class)
         .findFirst()
         .ifPresent(mirrors -> mistakes.addAll(mirrors.check(config)));
+    ServiceLoader.load(TableProvider.class)
+        .findFirst()
+        .ifPresent(tables -> mistakes.addAll(tables.check(config)));
     mistakes.addAll(InvalidSettingsException.collect(() -> NativeServerSettings.of(config)));
     mistakes.addAll(ServerSecurity.mistakes(settings));
     return mistakes.stream().distinct().toList();
@@ -139,6 +144,13 @@ public final class Server implements AutoCloseable {
     MirrorProvider.Running running = provider.start(node.log(), settings.config());
     api.provideMirrors(running.mirrors());
     return running;
+  }
+
+  private static void startTables(FloeNode node, SecuredNode api, ServerSettings settings) {
+    ServiceLoader.load(TableProvider.class)
+        .findFirst()
+        .map(provider -> provider.start(node.log(), settings.config(), settings.dataDir()))
+        .ifPresent(api::provideTables);
   }
 
   private static void serve(Listeners listeners, LogService api) throws NodeStartException {

@@ -46,7 +46,11 @@ public enum PeerService {
   /// A group coordinator asks leaders about the unfinished records of a share group.
   SHARE_STATUS(25, false),
   /// A node asks for the progress of mirrored partitions, or reads one to verify it.
-  MIRRORS(26, false);
+  MIRRORS(26, false),
+  /// A node reads partitions for a table, or asks about the tables that another node writes.
+  TABLES(27, false),
+  /// A table's worker asks for a node's free disk space.
+  TABLE_DISKS(28, true);
 
   private final int code;
   private final boolean isUrgent;

@@ -216,6 +216,23 @@ public final class DirectoryObjectStore implements ObjectStore {
   }
 
   @Override
+  public long sizeBytes(String key) throws ObjectStoreException {
+    Path path = root.resolve(ObjectKeys.requireKey(key));
+    return guard.run("read " + path, _ -> sizeBytes(path));
+  }
+
+  private long sizeBytes(Path path) throws ObjectStoreException {
+    try {
+      return Files.size(path);
+    } catch (NoSuchFileException e) {
+      requireRoot();
+      throw new ObjectStoreException(NOT_FOUND, path + " does not exist", e);
+    } catch (IOException e) {
+      throw failure("read", path, e);
+    }
+  }
+
+  @Override
   public void list(String prefix, Visitor visitor) throws ObjectStoreException {
     Path directory = root.resolve(ObjectKeys.requirePrefix(prefix));
     SortedMap<String, BasicFileAttributes> entries =

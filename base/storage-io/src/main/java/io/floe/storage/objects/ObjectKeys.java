@@ -2,10 +2,10 @@ package io.floe.storage.objects;
 
 import java.util.regex.Pattern;
 
-/// The syntax of keys: names of `A-Z a-z 0-9 _ -`, joined by `/`. Such a key needs no escaping in a
-/// URL, and cannot leave a directory.
+/// The syntax of keys: names of `A-Z a-z 0-9 _ -`, joined by `/`. A name may also have `.` and `=`
+/// inside, as the files of tables do. Such a key cannot leave a directory.
 public final class ObjectKeys {
-  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,255}");
+  private static final Pattern NAME = Pattern.compile("(?![.=])[A-Za-z0-9_.=-]{1,255}(?<![.])");
 
   private ObjectKeys() {}
 

@@ -19,6 +19,18 @@ public interface ObjectStore extends AutoCloseable {
   /// and limits do not change.
   void get(String key, long position, List<ByteBuffer> targets) throws ObjectStoreException;
 
+  /// An object's size. This default lists the objects beside it.
+  default long sizeBytes(String key) throws ObjectStoreException {
+    long[] found = {-1};
+    list(
+        key.substring(0, key.lastIndexOf('/') + 1),
+        (each, sizeBytes) -> found[0] = each.equals(key) ? sizeBytes : found[0]);
+    if (found[0] < 0) {
+      throw new ObjectStoreException(ObjectStoreException.Kind.NOT_FOUND, key + " does not exist");
+    }
+    return found[0];
+  }
+
   /// Shows the objects whose keys begin with `prefix`. Keys that differ only after their last `/`
   /// come in ascending order.
   ///

@@ -66,6 +66,15 @@ public abstract class ObjectStoreContract {
   }
 
   @Test
+  public void tellsTheSizeOfAFileOfATable() throws ObjectStoreException {
+    store().put("t/day=1/a.zstd.parquet", ObjectBody.of(BYTES));
+
+    assertThat(store().sizeBytes("t/day=1/a.zstd.parquet")).isEqualTo(BYTES.length);
+    assertThat(keys(store(), "t/")).containsExactly("t/day=1/a.zstd.parquet");
+    assertFails(Kind.NOT_FOUND, "a.zstd", () -> store().sizeBytes("t/day=1/a.zstd"));
+  }
+
+  @Test
   public void tellsAMissingObjectFromAShortOne() throws ObjectStoreException {
     store().put("a/b", ObjectBody.of(BYTES));
 
@@ -134,7 +143,7 @@ public abstract class ObjectStoreContract {
 
   @Test
   public void refusesKeysThatCouldLeaveItsRoot() {
-    for (String key : List.of("", "../x", "/x", "a//b", "a/", "a b")) {
+    for (String key : List.of("", "../x", "/x", "a//b", "a/", "a b", "a/./b", ".a", "a.")) {
       assertThatIllegalArgumentException().isThrownBy(() -> store().put(key, ObjectBody.of(BYTES)));
       assertThatIllegalArgumentException().isThrownBy(() -> get(store(), key, 0, 1));
       assertThatIllegalArgumentException().isThrownBy(() -> store().delete(key));

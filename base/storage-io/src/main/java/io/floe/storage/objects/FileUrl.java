@@ -1,7 +1,5 @@
-package io.floe.actors.tiering;
+package io.floe.storage.objects;
 
-import io.floe.storage.objects.ObjectStoreException;
-import io.floe.storage.objects.StallGuard;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
