@@ -10,6 +10,7 @@ import io.floe.api.admin.TieringAdmin;
 import io.floe.api.admin.TopicChange;
 import io.floe.api.admin.TopicSpec;
 import io.floe.api.table.TableMetadataLog;
+import io.floe.api.table.TableTarget;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
@@ -29,6 +30,7 @@ import io.floe.model.metadata.MirrorSettings;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.ReplicationThrottle;
 import io.floe.model.metadata.ReservedTopic;
+import io.floe.model.metadata.TableConfigs;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigNames;
 import io.floe.model.metadata.TopicConfigs;
@@ -57,6 +59,13 @@ final class MetadataChanges implements TableMetadataLog {
 
   private static final String NO_STORE =
       "remote.storage.enable=true needs tiered storage, but " + TieringAdmin.NOT_CONFIGURED;
+
+  private static final Map<FeatureLevel, List<TopicConfig>> ADDED_SETTINGS =
+      Map.of(
+          FeatureLevel.SHARE_GROUPS,
+          TopicConfigs.SINCE_SHARE_GROUPS,
+          FeatureLevel.RELEASE_0_4,
+          TableConfigs.ALL);
 
   private final NodeView node;
   private final MetadataQuorum quorum;
@@ -99,7 +108,13 @@ final class MetadataChanges implements TableMetadataLog {
             MetadataCommand.Placing.SPREAD.preferring(topic.assignment()));
     Refusal refusal =
         topic.isFactorExplicit() ? MinInsyncPolicy.refusal(node.metadata().get(), create) : null;
-    return refusal == null ? run(create, validateOnly) : completedStage(result(refusal));
+    if (refusal != null) {
+      return completedStage(result(refusal));
+    }
+    TableTarget table = TableTarget.of(topic.configs());
+    return table.enables(null)
+        ? enableTable(create, topic.name(), table, validateOnly)
+        : run(create, validateOnly);
   }
 
   CompletionStage<AdminResult> deleteTopic(TopicId id, boolean validateOnly) {
@@ -168,9 +183,34 @@ final class MetadataChanges implements TableMetadataLog {
             changes(change.configs()),
             change.replicationFactor());
     Refusal refusal = MinInsyncPolicy.refusal(node.metadata().get(), alter);
-    return refusal == null
-        ? queues.alterTopic(node.metadata().get(), change, () -> run(alter, validateOnly))
-        : completedStage(result(refusal));
+    if (refusal != null) {
+      return completedStage(result(refusal));
+    }
+    TableTarget table = TableTarget.of(topic, change.configs());
+    if (table.enables(topic)) {
+      return topic == null
+          ? refused(Reason.UNKNOWN_TOPIC, "there is no such topic")
+          : enableTable(alter, topic.name(), table, validateOnly);
+    }
+    return queues.alterTopic(node.metadata().get(), change, () -> run(alter, validateOnly));
+  }
+
+  /// Validates the command first, so that the preflight sees only valid names.
+  private CompletionStage<AdminResult> enableTable(
+      MetadataCommand command, String topic, TableTarget table, boolean validateOnly) {
+    if (MetadataMachine.decide(node.metadata().get(), command)
+        instanceof Decision.Refused refused) {
+      return completedStage(result(explained(command, refused.refusal())));
+    }
+    return preflight
+        .problem(topic, table.catalog())
+        .thenCompose(
+            problem ->
+                problem.isPresent()
+                    ? refused(
+                        Reason.INVALID_CONFIG,
+                        "floe.table=" + table.mode() + " is refused: " + problem.get())
+                    : run(command, validateOnly));
   }
 
   CompletionStage<AdminResult> assignReplicas(
@@ -213,6 +253,12 @@ final class MetadataChanges implements TableMetadataLog {
       String problem = BrokerSettingRules.nameProblem(name, target != null);
       if (problem == null) {
         problem = level.problem(FeatureLevel.CLUSTER_SETTINGS, "changing " + name);
+      }
+      if (problem == null && BrokerSettingRules.isTooNew(level, name)) {
+        if (value == null) {
+          continue; // AlterConfigs deletes every name that this release knows.
+        }
+        problem = level.problem(FeatureLevel.RELEASE_0_4, name);
       }
       if (problem == null && value != null) {
         problem = BrokerSettingRules.valueProblem(level, name, value);
@@ -294,10 +340,12 @@ final class MetadataChanges implements TableMetadataLog {
           refusal.reason(),
           String.valueOf(state.featureLevel().problem(FeatureLevel.TIERING, tiering)));
     }
-    for (TopicConfig config : TopicConfigs.SINCE_SHARE_GROUPS) {
-      String needs = state.featureLevel().problem(FeatureLevel.SHARE_GROUPS, config.name());
-      if (needs != null && refusal.message().startsWith("topic config " + config.name() + " ")) {
-        return new Refusal(refusal.reason(), needs);
+    for (var added : ADDED_SETTINGS.entrySet()) {
+      for (TopicConfig config : added.getValue()) {
+        String needs = state.featureLevel().problem(added.getKey(), config.name());
+        if (needs != null && refusal.message().startsWith("topic config " + config.name() + " ")) {
+          return new Refusal(refusal.reason(), needs);
+        }
       }
     }
     String tooEarly =
@@ -326,6 +374,11 @@ final class MetadataChanges implements TableMetadataLog {
           MetadataCommand.CancelReassignments _ ->
           submitEverywhere(command);
       case MirrorCommand(MirrorChange change, _) when isAskedByOperator(change) ->
+          submitEverywhere(command);
+      case MetadataCommand.AlterTopicConfigs alter
+          when alter.changes().stream().anyMatch(each -> TableConfigs.contains(each.name())) ->
+          submitEverywhere(command);
+      case TableCommand(TableChange change) when !(change instanceof TableChange.Commit) ->
           submitEverywhere(command);
       default -> quorum.submit(command);
     };

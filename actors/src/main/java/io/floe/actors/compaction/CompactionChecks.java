@@ -47,7 +47,7 @@ final class CompactionChecks {
             && (wanted.contains(id)
                 || !PassScope.isIdle(
                     partition, policy, log.highWatermark(), context.nowMillis()))) {
-          check(topic, partition, log, context, scopes);
+          check(state, topic, partition, log, context, scopes);
         }
       }
     }
@@ -61,7 +61,7 @@ final class CompactionChecks {
       PartitionLog log = compacted(state, id);
       if (log != null) {
         TopicRecord topic = Objects.requireNonNull(state.topic(id.topic()));
-        check(topic, topic.partitions().get(id.index()), log, context, scopes);
+        check(state, topic, topic.partitions().get(id.index()), log, context, scopes);
       }
     }
     return scopes;
@@ -81,6 +81,7 @@ final class CompactionChecks {
   }
 
   private void check(
+      MetadataState state,
       TopicRecord topic,
       PartitionRecord partition,
       PartitionLog log,
@@ -88,7 +89,8 @@ final class CompactionChecks {
       Map<PartitionId, PassScope> scopes) {
     try {
       PassScope.Facts facts = parts.segments().facts(log, partition);
-      scopes.put(log.id(), PassScope.of(topic, partition, facts, context.nowMillis()));
+      scopes.put(
+          log.id(), PassScope.of(state.tables(), topic, partition, facts, context.nowMillis()));
     } catch (RuntimeException e) {
       LOG.atWarn()
           .addKeyValue("topic", topic.name())

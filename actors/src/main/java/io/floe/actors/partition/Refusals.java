@@ -104,7 +104,7 @@ final class Refusals {
     return refused(
         AppendResult.Reason.OVERLOADED,
         partition,
-        "its open segment has floe.durability=written and takes no transactions");
+        "its open segment has floe.durability=written and takes no transactions and no records for a table");
   }
 
   private static AppendResult.Refused refused(

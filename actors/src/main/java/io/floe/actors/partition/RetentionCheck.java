@@ -123,7 +123,7 @@ final class RetentionCheck {
     if (served == null) {
       return null;
     }
-    RetentionPolicy policy = RetentionPolicy.of(state, topic);
+    RetentionPolicy policy = RetentionPolicy.of(state, topic, partition.index());
     Open open = new Open(partition.last(), served.highWatermark(), policy, nowMillis);
     RetentionPlan plan =
         ArchiveRetention.plan(

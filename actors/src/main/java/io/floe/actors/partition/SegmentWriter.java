@@ -101,6 +101,8 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   /// When the last message came that found the segment open. A roll began with that message.
   private long lastOpenNanos;
 
+  private boolean hasTable;
+
   private SegmentWriter(
       ActorContext<SegmentWriterCommand> context,
       TimerScheduler<SegmentWriterCommand> timers,
@@ -117,6 +119,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     this.served = served;
     this.core = core;
     this.router = router;
+    hasTable = settings.hasTable();
     SegmentRecord record = core.segment();
     ownReplica = record.replicas().indexOf(shared.replica());
     SegmentSpec spec =
@@ -224,8 +227,10 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
       case SegmentWriterCommand.Synced _ -> rolls.segmentSynced();
       case SegmentWriterCommand.RollAnswered answered -> onRollAnswered(answered.outcome());
       case SegmentWriterCommand.ReadRoll _ -> rolls.checkOutcome();
-      case SegmentWriterCommand.SettingsChanged changed ->
-          rolls.settingsChanged(changed.settings(), now);
+      case SegmentWriterCommand.SettingsChanged changed -> {
+        hasTable = changed.settings().hasTable();
+        rolls.settingsChanged(changed.settings(), now);
+      }
       case SegmentWriterCommand.OfFollower news -> onFollower(news);
       case SegmentWriterCommand.SendFrames _ -> onSendFrames();
       case SegmentWriterCommand.Tick _ -> {}
@@ -404,7 +409,8 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
 
   /// The open segment keeps `floe.durability=written` after its topic has changed to `synced`.
   private boolean needsSyncedSegment(PartitionCommand.Append append) {
-    return append.kind() instanceof AppendKind.Transactional && segment.spec().isSyncedLater();
+    return (hasTable || append.kind() instanceof AppendKind.Transactional)
+        && segment.spec().isSyncedLater();
   }
 
   private LoggingEventBuilder log(Level level) {

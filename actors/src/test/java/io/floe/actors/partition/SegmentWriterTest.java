@@ -112,7 +112,7 @@ class SegmentWriterTest {
                     WriterSettings.DEFAULT,
                     WriterTrace.NONE),
                 false,
-                new PartitionSettings(1 << 20, PartitionRig.AGE.toMillis(), 2, true, false),
+                new PartitionSettings(1 << 20, PartitionRig.AGE.toMillis(), 2, true, false, false),
                 router.getRef()));
     rig.store.automatic();
     acked(append(writer, "one", 0), 0);
@@ -160,7 +160,7 @@ class SegmentWriterTest {
                     WriterSettings.DEFAULT,
                     WriterTrace.NONE),
                 false,
-                new PartitionSettings(1 << 20, PartitionRig.AGE.toMillis(), 1, false, true),
+                new PartitionSettings(1 << 20, PartitionRig.AGE.toMillis(), 1, false, true, false),
                 router.getRef()));
     rig.store.automatic();
     acked(append(writer, "one", 0), 0);

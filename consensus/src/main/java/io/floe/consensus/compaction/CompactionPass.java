@@ -156,6 +156,10 @@ public final class CompactionPass {
     if (!scope.partition().gaps().containsAll(partition.gaps())) {
       return "records of the partition were lost";
     }
+    if (!scope.inputs().isEmpty()
+        && scope.inputs().getLast().endOffset() > metadata.tables().heldFrom(topic, id.index())) {
+      return "the topic's table was rolled back";
+    }
     long current = partition.compaction().generation();
     long ahead = current - rules.expectedGeneration(generation, current);
     boolean isCommitting =

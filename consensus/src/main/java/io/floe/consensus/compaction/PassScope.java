@@ -7,6 +7,7 @@ import io.floe.model.metadata.RemoteSegment;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.table.TableState;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// A pass covers the chain from its start. It ends before the first segment that is open, is
 /// damaged, has no durable footer yet, reaches beyond the last stable offset, or is dirty and
 /// younger than `min.compaction.lag.ms`. In a tiered topic it stays within the uploaded prefix and
-/// its last stable offset, because a restore point could otherwise lack both values of a key.
+/// its last stable offset, because a restore point could otherwise lack both values of a key. It
+/// also stays below the offset of the topic's table, so a record that the table lacks neither goes
+/// nor supersedes another.
 ///
 /// @param partition the record from which this was computed
 /// @param reason why a pass is due; null if none is
@@ -92,17 +95,23 @@ public record PassScope(
   }
 
   public static PassScope of(
-      TopicRecord topic, PartitionRecord partition, Facts facts, long nowMillis) {
-    return of(topic, partition, facts, nowMillis, CompactionRules.SAFE);
+      TableState tables,
+      TopicRecord topic,
+      PartitionRecord partition,
+      Facts facts,
+      long nowMillis) {
+    return of(tables, topic, partition, facts, nowMillis, CompactionRules.SAFE);
   }
 
   public static PassScope of(
+      TableState tables,
       TopicRecord topic,
       PartitionRecord partition,
       Facts facts,
       long nowMillis,
       CompactionRules rules) {
-    return new Walk(topic, partition, facts, nowMillis, rules).scope();
+    return new Walk(topic, partition, facts, nowMillis, rules)
+        .scope(tables.heldFrom(topic, partition.index()));
   }
 
   public double dirtyRatio() {
@@ -143,7 +152,7 @@ public record PassScope(
       this.highWatermark = facts.highWatermark();
     }
 
-    PassScope scope() {
+    PassScope scope(long heldFrom) {
       for (SegmentRecord segment : partition.chain()) {
         if (!(segment.remote() instanceof RemoteSegment.Uploaded object)) {
           break;
@@ -151,7 +160,9 @@ public record PassScope(
         uploadedStableOffset = object.stableOffset();
       }
       for (SegmentRecord segment : partition.chain().subList(0, partition.chain().size() - 1)) {
-        if (!(segment.state() instanceof SegmentState.Sealed sealed) || !take(segment, sealed)) {
+        if (!(segment.state() instanceof SegmentState.Sealed sealed)
+            || sealed.endOffset() > heldFrom
+            || !take(segment, sealed)) {
           break;
         }
       }

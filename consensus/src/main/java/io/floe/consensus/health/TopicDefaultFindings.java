@@ -34,7 +34,7 @@ final class TopicDefaultFindings {
     String advice =
         "give every node the same floe.topic-defaults and restart those that change; a value takes"
             + " effect when a node starts and all nodes agree, also on existing topics. A default"
-            + " that keeps records stays until the files set another value";
+            + " that keeps records stays until the files set another value, and one that a topic's table forbids does not take effect";
     List<Finding> findings = new ArrayList<>();
     differing.forEach(
         (what, nodes) ->

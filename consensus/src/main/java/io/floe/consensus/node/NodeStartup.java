@@ -122,6 +122,9 @@ public final class NodeStartup {
   /// stop.
   private boolean hasDeclared;
 
+  /// Whether some defaults wait for a higher feature level, which makes the node declare again.
+  private boolean hasPostponed;
+
   /// What a serving node has proposed and not yet seen answered.
   private @Nullable MetadataCommand proposedLate;
 
@@ -211,10 +214,14 @@ public final class NodeStartup {
 
   /// The declaration of the topic defaults if it is due, or null.
   private @Nullable MetadataCommand declaration(NodeRecord self) {
+    TreeMap<String, String> known = new TreeMap<>(topicDefaults);
+    boolean postpones = known.keySet().removeIf(this::isTooNew);
+    hasDeclared &= postpones || !hasPostponed;
+    hasPostponed = postpones;
     if (hasDeclared || !metadata.featureLevel().isAtLeast(DEFAULTS_LEVEL)) {
       return null;
     }
-    var declare = new DeclareTopicDefaults(self.writer(), topicDefaults);
+    var declare = new DeclareTopicDefaults(self.writer(), known);
     // It is refused only if this process is no longer the registered one, which ends it anyway.
     hasDeclared =
         !(MetadataMachine.decide(metadata, declare) instanceof Decision.Accepted accepted)
@@ -222,10 +229,21 @@ public final class NodeStartup {
     return hasDeclared ? null : declare;
   }
 
+  private boolean isTooNew(String name) {
+    return BrokerSettingRules.isTooNew(metadata.featureLevel(), name);
+  }
+
   private void declare(Store store, NodeRecord self) {
     String problem = metadata.featureLevel().problem(DEFAULTS_LEVEL, "floe.topic-defaults");
     if (problem != null && !topicDefaults.isEmpty()) {
       effects.report(problem + "; until then topics keep the built-in defaults");
+    }
+    for (String name : topicDefaults.keySet()) {
+      if (isTooNew(name)) {
+        effects.report(
+            String.valueOf(
+                metadata.featureLevel().problem(FeatureLevel.RELEASE_0_4, "the default " + name)));
+      }
     }
     MetadataCommand declaration = declaration(self);
     if (declaration == null) {

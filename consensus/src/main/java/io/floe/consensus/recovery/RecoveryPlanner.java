@@ -275,6 +275,10 @@ public final class RecoveryPlanner {
                   + " cannot be decoded. The next schema id jumps from %s to %s, so that theirs are not reused.")
               .formatted(surviving.schemas().nextId(), state.schemas().nextId()));
     }
+    if (!state.tables().byName().isEmpty()) {
+      warnings.add(
+          "The tables stop and hold back retention, because their files belong to the former cluster. Once that cluster is gone for good, run 'floe table resume --accept-loss'. Never do so in a drill.");
+    }
     if (!state.mirrors().mirrors().isEmpty()) {
       warnings.add(
           "The mirrors are paused, and their topics have failed, because the offsets jump. Fail each topic over, or delete it to copy it again.");

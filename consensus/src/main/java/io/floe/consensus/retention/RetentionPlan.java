@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// when what is behind it is as much as is to be kept, or when its newest record is too old; the
 /// first one that stays ends the walk. The segment that is being written goes, too, once everything
 /// before it went: it is rolled for that, so that the last records of a topic that nobody writes to
-/// any more do not stay for ever.
+/// any more do not stay for ever. The log start never passes the offset of the topic's table.
 ///
 /// A segment's age comes from its largest timestamp. Where that is missing or lies in the future,
 /// the age comes from the time at which the segment was written. Batch headers alone never expire a
@@ -125,12 +125,16 @@ public record RetentionPlan(
         if (policy.isBySize()) {
           bytesBehind -= sizeBytes(segment);
         }
+        long nextBase = partition.chain().get(gone + 1).baseOffset();
+        if (nextBase > Math.max(logStart, policy.heldFrom())) {
+          break;
+        }
         Why reason = reason(segment, sealed, logStart);
         if (reason == Why.NOTHING) {
           break;
         }
         why = reason;
-        logStart = Math.max(logStart, partition.chain().get(gone + 1).baseOffset());
+        logStart = Math.max(logStart, nextBase);
         gone++;
       }
       boolean isEverything = gone == lastIndex;

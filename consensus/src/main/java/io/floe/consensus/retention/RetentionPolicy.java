@@ -10,8 +10,14 @@ import io.floe.model.metadata.TopicRecord;
 ///   size, only by what somebody asks for
 /// @param keptMillis age at which a segment expires; -1 for never
 /// @param keptBytes bytes that a partition keeps; -1 for no bound
-public record RetentionPolicy(boolean isDeleting, long keptMillis, long keptBytes) {
+/// @param heldFrom the first offset that the topic's table still needs
+public record RetentionPolicy(boolean isDeleting, long keptMillis, long keptBytes, long heldFrom) {
   static final long FOR_EVER = -1;
+
+  /// Without a table.
+  public RetentionPolicy(boolean isDeleting, long keptMillis, long keptBytes) {
+    this(isDeleting, keptMillis, keptBytes, Long.MAX_VALUE);
+  }
 
   public static RetentionPolicy of(TopicRecord topic) {
     return new RetentionPolicy(
@@ -21,10 +27,13 @@ public record RetentionPolicy(boolean isDeleting, long keptMillis, long keptByte
   }
 
   /// The policy in force. A mirrored topic's log start follows its source's instead.
-  public static RetentionPolicy of(MetadataState state, TopicRecord topic) {
-    return state.mirrors().isMirrored(topic.id())
-        ? new RetentionPolicy(false, FOR_EVER, FOR_EVER)
-        : of(topic);
+  public static RetentionPolicy of(MetadataState state, TopicRecord topic, int partition) {
+    RetentionPolicy set =
+        state.mirrors().isMirrored(topic.id())
+            ? new RetentionPolicy(false, FOR_EVER, FOR_EVER)
+            : of(topic);
+    return new RetentionPolicy(
+        set.isDeleting, set.keptMillis, set.keptBytes, state.tables().heldFrom(topic, partition));
   }
 
   boolean isByTime() {

@@ -188,7 +188,7 @@ final class PassFixture implements PassScope.Facts {
   }
 
   PassScope scope() {
-    return PassScope.of(topic(), partition(), this, nowMillis);
+    return PassScope.of(state.tables(), topic(), partition(), this, nowMillis);
   }
 
   @Override

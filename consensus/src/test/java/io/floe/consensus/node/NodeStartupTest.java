@@ -338,4 +338,24 @@ class NodeStartupTest implements NodeStartup.Effects {
   public void rejoin(String reason) {
     calls.add("rejoin");
   }
+
+  @Test
+  void aDefaultOfAHigherLevelWaitsWithoutHoldingBackTheOthers() {
+    startup =
+        new NodeStartup(
+            NodeRules.SAFE,
+            new TreeMap<>(Map.of("log.retention.hours", "1", "floe.schema.validation", "id")),
+            this);
+    commit(new MetadataCommand.FoundCluster("c", FeatureLevel.MIRRORS));
+    recover("c");
+    startup.opened(node(2, 1));
+    answerAll();
+    assertThat(calls)
+        .anyMatch(call -> call.contains("floe.schema.validation needs feature level 11"));
+    assertThat(state.topicDefaults()).containsOnlyKeys("retention.ms");
+
+    commit(MetadataCommand.RaiseFeatureLevel.supportedByAll(state, FeatureLevel.HIGHEST));
+    answerAll();
+    assertThat(state.topicDefaults()).containsEntry("floe.schema.validation", "id");
+  }
 }

@@ -7,12 +7,16 @@ import io.floe.consensus.metadata.core.CommandCodec;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCodec;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.consensus.metadata.core.MetadataCommand.AlterTopicConfigs;
+import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
+import io.floe.consensus.metadata.core.MetadataCommand.RaiseFeatureLevel;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataInvariants;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.MetadataSnapshot;
 import io.floe.consensus.metadata.core.MirrorCommand;
 import io.floe.consensus.metadata.core.MirrorEvent;
+import io.floe.consensus.metadata.core.TableCommand;
 import io.floe.consensus.placement.NextSegment;
 import io.floe.consensus.retention.RetentionPolicy;
 import io.floe.model.NodeId;
@@ -23,9 +27,11 @@ import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.MirrorSettings;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
+import io.floe.model.metadata.TableConfigs;
 import io.floe.model.mirror.MirrorChange;
 import io.floe.model.mirror.MirrorLimits;
 import io.floe.model.mirror.MirrorPartition;
@@ -37,6 +43,9 @@ import io.floe.model.mirror.MirrorTopic.Status;
 import io.floe.model.security.Acl;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.Resource;
+import io.floe.model.table.TableChange;
+import io.floe.model.table.TableMode;
+import io.floe.model.table.TableRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -165,9 +174,9 @@ final class MirrorMetadataTest {
         new MirrorChange.Configure(
             ID, state.topic(ID).version(), TreePMap.singleton("retention.bytes", "9")));
     assertThat(state.topic(ID).configs()).containsOnlyKeys("floe.durability", "retention.bytes");
-    assertThat(RetentionPolicy.of(state, state.topic(ID)).isDeleting()).isFalse();
+    assertThat(RetentionPolicy.of(state, state.topic(ID), 0).isDeleting()).isFalse();
     accept(promotion());
-    assertThat(RetentionPolicy.of(state, state.topic(ID)).isBySize()).isTrue();
+    assertThat(RetentionPolicy.of(state, state.topic(ID), 0).isBySize()).isTrue();
   }
 
   @Test
@@ -335,5 +344,44 @@ final class MirrorMetadataTest {
                     successor),
                 new ForcedGap(last.id(), 100, next, "fire")));
     assertThat(topic().status()).isEqualTo(Status.DIVERGED);
+  }
+
+  private TableRecord enableTable() {
+    accept(RaiseFeatureLevel.supportedByAll(state, FeatureLevel.RELEASE_0_4));
+    accept(new AlterTopicConfigs(ID, -1, List.of(new ConfigChange("floe.table", "append"))));
+    accept(new TableCommand(new TableChange.Create(ID, TableMode.APPEND, "", "s3://b/t")));
+    return state.tables().of(state.topic(ID));
+  }
+
+  @Test
+  void aTableOfAMirroredTopicIsLocalAndLearnsWhereNewPartitionsBegin() {
+    enableTable();
+    assertThat(TableConfigs.ALL).noneMatch(config -> MirrorSettings.isCopied(config.name()));
+    accept(new MirrorChange.Configure(ID, -1, CONFIGS));
+    accept(new MirrorChange.AddPartitions(ID, 2, List.of(70L)));
+    accept(new MirrorChange.Trim(List.of(new MirrorChange.LogStart(FIRST, 105))));
+    assertThat(state.partition(FIRST).logStartOffset()).isEqualTo(105);
+    assertThat(TableConfigs.mode(state.topic(ID))).isEqualTo(TableMode.APPEND);
+    assertThat(state.tables().of(state.topic(ID)).offsets()).containsExactly(100L, 0L, 70L);
+  }
+
+  @Test
+  void aRecoveredClusterChangesATableOnlyAfterAdoptingIt() throws RecoveryRefused {
+    TableRecord table = enableTable();
+    RecoveryPlan plan = SchemaMetadataTest.recover(state);
+    state = plan.metadata().state();
+    assertThat(state.tables().of(state.topic(ID))).isEqualTo(table);
+    assertThat(plan.report().warnings()).anyMatch(warning -> warning.contains("tables stop"));
+    accept(new AlterTopicConfigs(ID, -1, List.of(new ConfigChange("floe.table", "off"))));
+    for (TableChange change :
+        List.of(
+            new TableChange.Commit(table.name(), table.version(), "m", List.of()),
+            new TableChange.BeginDrop(table.name(), table.version()))) {
+      assertThat(MetadataMachine.decide(state, new TableCommand(change)))
+          .asString()
+          .contains("belongs to cluster " + table.clusterId());
+    }
+    accept(new TableCommand(new TableChange.Adopt(table.name(), table.version(), "m", List.of())));
+    accept(new TableCommand(new TableChange.Commit(table.name(), state.version(), "n", List.of())));
   }
 }

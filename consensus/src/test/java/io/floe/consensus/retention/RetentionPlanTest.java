@@ -282,4 +282,28 @@ class RetentionPlanTest {
     }
     assertThat(segmentsRead).isZero();
   }
+
+  @Test
+  void keepsWhatATableLacks() {
+    PartitionRecord chain = chain(segment(1, 1), segment(1, 1), segment(1, 1));
+    assertNothing(plan(chain, new RetentionPolicy(true, 1, 0, 0), 100, open(35, 1, 1)), 0);
+    assertThat(
+            plan(chain, new RetentionPolicy(true, 1, -1, 19), 100, open(35, 1, 1)).logStartOffset())
+        .isEqualTo(10);
+    assertThat(
+            plan(chain, new RetentionPolicy(true, -1, 0, 20), 100, open(35, 1, 1)).logStartOffset())
+        .isEqualTo(20);
+  }
+
+  @Test
+  void freesDeletedRecordsThatATableLacks() {
+    logStart = 15;
+    assertThat(
+            plan(
+                chain(segment(1, 1), segment(1, 1)),
+                new RetentionPolicy(true, 1, 0, 0),
+                100,
+                open(25, 1, 1)))
+        .isEqualTo(new RetentionPlan(15, true, false, false, Why.BELOW_LOG_START));
+  }
 }

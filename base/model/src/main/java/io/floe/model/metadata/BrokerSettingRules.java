@@ -43,9 +43,7 @@ public final class BrokerSettingRules {
   public static @Nullable String nameProblem(String name, boolean isForNode) {
     Synonym synonym = TopicDefaultNames.named(name);
     if (synonym == null) {
-      return definition(name) != null
-          ? null
-          : TopicConfigRules.shortened(name) + " is not a setting that can be changed at run time";
+      return definition(name) != null ? null : unknown(name);
     }
     if (synonym.isOnlyForFiles()) {
       return name
@@ -57,6 +55,21 @@ public final class BrokerSettingRules {
             + " cannot differ between nodes, because a topic has the same settings on all of them:"
             + " set it for the cluster (--entity-default)"
         : null;
+  }
+
+  /// The same as every release that has this level says it.
+  public static @Nullable String nameProblem(FeatureLevel level, String name, boolean isForNode) {
+    return isTooNew(level, name) ? unknown(name) : nameProblem(name, isForNode);
+  }
+
+  /// Whether nodes of a cluster at this level may not know the name. They would refuse even to
+  /// delete it, so the others must refuse that too.
+  public static boolean isTooNew(FeatureLevel level, String name) {
+    return !level.isAtLeast(FeatureLevel.RELEASE_0_4) && TableConfigs.contains(name);
+  }
+
+  private static String unknown(String name) {
+    return TopicConfigRules.shortened(name) + " is not a setting that can be changed at run time";
   }
 
   /// A hint that names the nearest setting, to append to a message; empty if none is near. It is
@@ -107,6 +120,11 @@ public final class BrokerSettingRules {
         && rules.normalized(topicName, converted).equals("true")) {
       // Removing such a default would have to delete the evicted records of all topics.
       return name + "=true cannot be a default: set it for each topic";
+    }
+    if (List.of(TableConfigs.TABLE, TableConfigs.CATALOG).contains(synonym.config())
+        && !rules.normalized(topicName, converted).equals(synonym.config().defaultValue())) {
+      // Each table needs its own check of rights, of the store and of the catalog.
+      return name + " cannot have a default: set it for each topic";
     }
     // Kafka refuses this too. Elsewhere 0 often means no limit.
     return synonym.config().equals(TopicConfigs.RETENTION_MS)

@@ -41,7 +41,8 @@ public final class TableConfigRules {
         : null;
   }
 
-  static @Nullable String combinationProblem(TopicRecord topic) {
+  /// Why these settings do not suit the topic or its other settings, or null.
+  public static @Nullable String combinationProblem(TopicRecord topic) {
     if (topic.isInternal()
         && !topic.config(TableConfigs.SCHEMA_VALIDATION).equals(TableConfigs.OFF)) {
       return "topic " + topic.name() + " is internal and cannot have floe.schema.validation";

@@ -66,6 +66,10 @@ public final class TableConfigs {
 
   private TableConfigs() {}
 
+  public static boolean contains(String name) {
+    return ALL.stream().anyMatch(config -> config.name().equals(name));
+  }
+
   /// Null for `floe.table=off`.
   public static @Nullable TableMode mode(TopicRecord topic) {
     String value = topic.config(TABLE);

@@ -2,6 +2,8 @@ package io.floe.model.table;
 
 import io.floe.model.TopicId;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// What the cluster knows of one table. It outlives its topic.
 ///
@@ -13,7 +15,8 @@ import java.util.List;
 /// @param metadataLocation the URL of its current metadata file; empty before the first commit
 /// @param offsets by partition, the first offset that is not in the table. With an external catalog
 ///   they may trail those of the table
-/// @param hasMissedCompaction whether compaction passed these offsets while the table was off
+/// @param hasMissedCompaction whether compaction passed these offsets while the table was off, or
+///   before it was rolled back
 /// @param isDropping whether its files are being deleted
 public record TableRecord(
     String name,
@@ -44,25 +47,32 @@ public record TableRecord(
         name, topic, mode, catalog, location, owner, newVersion, file, reached, false, isDropping);
   }
 
+  /// The table after its topic got partitions, from the index `first` on, that begin at `starts`.
+  public TableRecord withPartitions(long newVersion, int first, List<Long> starts) {
+    List<Long> all =
+        Stream.concat(IntStream.range(0, first).mapToObj(this::offset), starts.stream()).toList();
+    return with(newVersion, all, hasMissedCompaction, isDropping);
+  }
+
   public TableRecord dropping(long newVersion) {
-    return with(clusterId, newVersion, hasMissedCompaction, true);
+    return with(newVersion, offsets, hasMissedCompaction, true);
   }
 
   public TableRecord withMissedCompaction(long newVersion) {
-    return with(clusterId, newVersion, true, isDropping);
+    return with(newVersion, offsets, true, isDropping);
   }
 
-  private TableRecord with(String owner, long newVersion, boolean hasMissed, boolean drops) {
+  private TableRecord with(long newVersion, List<Long> reached, boolean hasMissed, boolean drops) {
     return new TableRecord(
         name,
         topic,
         mode,
         catalog,
         location,
-        owner,
+        clusterId,
         newVersion,
         metadataLocation,
-        offsets,
+        reached,
         hasMissed,
         drops);
   }

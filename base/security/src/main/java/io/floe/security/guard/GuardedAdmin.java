@@ -29,6 +29,7 @@ import io.floe.api.admin.TrimResult;
 import io.floe.api.admin.UpgradeStatus;
 import io.floe.api.admin.VerificationReport;
 import io.floe.api.jobs.Jobs;
+import io.floe.api.table.TableTarget;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -101,8 +102,11 @@ public final class GuardedAdmin implements Admin {
             .formatted(
                 topic.partitions(), topic.replicationFactor(), new TreeMap<>(topic.configs()));
     boolean isAllowed = guard.access().authorizeCreate(caller, topic.name());
+    Check create = Guard.check(isAllowed, caller, CREATE, ResourceType.TOPIC);
     return change(
-        Guard.check(isAllowed, caller, CREATE, ResourceType.TOPIC),
+        TableTarget.of(topic.configs()).needsClusterRight(null)
+            ? create.and(() -> guard.needOnCluster(caller, ALTER))
+            : create,
         new Change(caller, "create-topic", Resource.topic(topic.name()), validateOnly, detail),
         () -> admin.createTopic(caller, topic, validateOnly));
   }
@@ -146,6 +150,8 @@ public final class GuardedAdmin implements Admin {
     TopicRecord topic = guard.metadata().topic(change.topic());
     // In Kafka only a reassignment changes the replication factor.
     boolean isResized = factor != null && (topic == null || factor != topic.replicationFactor());
+    boolean needsCluster =
+        isResized || TableTarget.of(topic, change.configs()).needsClusterRight(topic);
     String detail =
         "configs=" + describe(change.configs()) + (isResized ? " replicationFactor=" + factor : "");
     return withName(
@@ -157,10 +163,27 @@ public final class GuardedAdmin implements Admin {
                   ? Check.PASSED
                   : guard.need(caller, ALTER_CONFIGS, resource);
           return change(
-              isResized ? configs.and(() -> guard.needOnCluster(caller, ALTER)) : configs,
+              needsCluster ? configs.and(() -> guard.needOnCluster(caller, ALTER)) : configs,
               new Change(caller, "alter-topic", resource, validateOnly, detail),
-              () -> admin.alterTopic(caller, change, validateOnly));
+              () -> admin.alterTopic(caller, pinned(caller, change, topic), validateOnly));
         });
+  }
+
+  /// Tools send a table's present settings again, which needs no right on the cluster. Such a
+  /// change applies only to the version that was checked, or it could enable a table that is off by
+  /// now.
+  private TopicChange pinned(Caller caller, TopicChange change, @Nullable TopicRecord topic) {
+    if (topic == null
+        || !TableTarget.of(null, change.configs()).needsClusterRight(null)
+        || guard.isExempt(caller)
+        || guard.access().grants(caller, ALTER, Resource.CLUSTER)) {
+      return change;
+    }
+    long expected =
+        change.expectedVersion() == TopicChange.ANY_VERSION
+            ? topic.version()
+            : Math.min(change.expectedVersion(), topic.version());
+    return new TopicChange(change.topic(), expected, change.configs(), change.replicationFactor());
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.floe.model.metadata.BrokerSettings;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.TableConfigRules;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigRules;
 import io.floe.model.metadata.TopicConfigs;
@@ -49,7 +50,7 @@ final class BrokerSettingsDecision {
     for (ConfigChange change : command.changes()) {
       String name = change.name();
       String value = change.value();
-      String problem = BrokerSettingRules.nameProblem(name, node != null);
+      String problem = BrokerSettingRules.nameProblem(level, name, node != null);
       if (problem == null && value != null) {
         problem = BrokerSettingRules.valueProblem(level, name, value);
       }
@@ -97,7 +98,7 @@ final class BrokerSettingsDecision {
     for (Map.Entry<String, String> entry : command.values().entrySet()) {
       String name = entry.getKey();
       String problem =
-          TopicDefaultNames.named(name) == null
+          TopicDefaultNames.named(name) == null || BrokerSettingRules.isTooNew(level, name)
               ? name + " is no topic default"
               : BrokerSettingRules.valueProblem(level, name, entry.getValue());
       if (problem != null) {
@@ -128,14 +129,25 @@ final class BrokerSettingsDecision {
       if (all.stream().map(config::valueIn).allMatch(value::equals)
           || (own.containsKey(config.name())
               && isLongerRetention(config, value, config.valueIn(present)))) {
+        PSortedMap<String, String> next = inForce;
         for (TopicDefaultNames.Synonym synonym : TopicDefaultNames.synonyms(config)) {
           String given = file.get(synonym.name());
-          inForce =
-              given == null ? inForce.minus(synonym.name()) : inForce.plus(synonym.name(), given);
+          next = given == null ? next.minus(synonym.name()) : next.plus(synonym.name(), given);
+        }
+        if (!next.equals(inForce)
+            && suitsTables(state, declared.withFileDefaults(next).topicDefaults())) {
+          inForce = next;
         }
       }
     }
     return inForce;
+  }
+
+  /// A refusal would keep the node from starting, so a default that a table cannot have only waits.
+  private static boolean suitsTables(MetadataState state, PSortedMap<String, String> defaults) {
+    return state.topics().stream()
+        .allMatch(
+            topic -> TableConfigRules.combinationProblem(topic.withDefaults(defaults)) == null);
   }
 
   private static boolean isLongerRetention(TopicConfig config, String value, String present) {

@@ -19,6 +19,7 @@ import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.PendingRewrite;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.table.TableRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,20 +41,47 @@ final class CompactionDecision {
       return new Decision.Refused(problem);
     }
     RewriteDecision rewrites = new RewriteDecision(state, topic, partition);
-    return switch (command) {
-      case BeginRewrite begin -> rewrites.begin(begin);
-      case CancelRewrite cancel -> rewrites.cancel(cancel);
-      case CommitRewrite commit -> {
-        Decision swap = rewrites.commit(commit);
-        yield swap instanceof Decision.Accepted(List<MetadataEvent> events)
-                && events.getFirst() instanceof RewriteCommitted committed
-                && committed.output().state() instanceof SegmentState.Sealed sealed
-            ? step(commit.partition(), partition, sealed.endOffset(), commit.step(), events)
-            : swap;
+    Decision decision =
+        switch (command) {
+          case BeginRewrite begin -> rewrites.begin(begin);
+          case CancelRewrite cancel -> rewrites.cancel(cancel);
+          case CommitRewrite commit -> {
+            Decision swap = rewrites.commit(commit);
+            yield swap instanceof Decision.Accepted(List<MetadataEvent> events)
+                    && events.getFirst() instanceof RewriteCommitted committed
+                    && committed.output().state() instanceof SegmentState.Sealed sealed
+                ? step(commit.partition(), partition, sealed.endOffset(), commit.step(), events)
+                : swap;
+          }
+          case AdvanceCleanOffset advance ->
+              step(advance.partition(), partition, advance.offset(), advance.step(), List.of());
+        };
+    return besideTable(state, topic, partition.index(), decision);
+  }
+
+  /// A rewrite of records that a table lacks is refused. If the table is off, it is marked instead.
+  private static Decision besideTable(
+      MetadataState state, TopicRecord topic, int partition, Decision decision) {
+    if (!(decision instanceof Decision.Accepted(List<MetadataEvent> events))) {
+      return decision;
+    }
+    long end = 0;
+    for (MetadataEvent event : events) {
+      if (event instanceof RewriteCommitted committed) {
+        end = committed.output().sealed().endOffset();
       }
-      case AdvanceCleanOffset advance ->
-          step(advance.partition(), partition, advance.offset(), advance.step(), List.of());
-    };
+    }
+    if (end > state.tables().heldFrom(topic, partition)) {
+      return new Decision.Refused(
+          conflict("table " + topic.name() + " has not reached offset " + end));
+    }
+    TableRecord table = state.tables().of(topic);
+    if (table == null || table.hasMissedCompaction() || end <= table.offset(partition)) {
+      return decision;
+    }
+    List<MetadataEvent> all = new ArrayList<>(events);
+    all.add(new TableEvent.TableSet(table.withMissedCompaction(state.version() + 1)));
+    return new Decision.Accepted(all);
   }
 
   private static @Nullable Refusal problem(

@@ -432,7 +432,8 @@ public sealed interface MetadataCommand
 
   /// One partition to trim.
   ///
-  /// @param topicVersion the topic's version whose settings led to this, or -1 for any
+  /// @param topicVersion the topic's version whose settings led to this, or -1 for any. Only with
+  ///   -1 may the trim overtake a table
   /// @param logStartOffset first offset that is kept; at least the present one, and at most the
   ///   high watermark
   /// @param open what the node that writes the open segment knows of it; null when it does not

@@ -517,7 +517,7 @@ public final class MetadataMachine {
     MetadataEvent event =
         new MetadataEvent.TopicConfigsAltered(topic.id(), changes, isFactorNew ? factor : null);
     return topic.isTiered() && !altered.isTiered()
-        ? TieringDecision.disable(topic, altered, event)
+        ? TieringDecision.disable(state.tables(), topic, altered, event)
         : accepted(event);
   }
 

@@ -24,6 +24,7 @@ import io.floe.model.mirror.MirrorLimits;
 import io.floe.model.mirror.MirrorPartition;
 import io.floe.model.mirror.MirrorTopic;
 import io.floe.model.security.Acl;
+import io.floe.model.table.TableRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -63,8 +64,19 @@ record MirrorCopyDecision(MetadataState state, List<NodeId> avoid) {
             add.starts(),
             new MetadataCommand.CreatePartitions(
                 add.topic(), add.first(), total, Placing.avoiding(avoid)),
-            List.of())
+            tableStarts(add))
         : notMirrored(add.topic());
+  }
+
+  /// A table would take a new partition that begins above 0 for one that has lost records.
+  private List<MetadataEvent> tableStarts(MirrorChange.AddPartitions add) {
+    TopicRecord topic = state.topic(add.topic());
+    TableRecord table = topic == null ? null : state.tables().of(topic);
+    return table == null || add.first() > TableRecord.PARTITIONS_MAX - add.starts().size()
+        ? List.of()
+        : List.of(
+            new TableEvent.TableSet(
+                table.withPartitions(state.version() + 1, add.first(), add.starts())));
   }
 
   /// Decides a command that creates partitions, and moves their first segments to these offsets.

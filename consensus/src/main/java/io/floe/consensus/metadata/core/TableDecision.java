@@ -90,9 +90,21 @@ final class TableDecision {
     if (table.hasMissedCompaction()) {
       return conflict(table, "lacks records that compaction may have removed");
     }
-    return set(
+    TableRecord next =
         table.committed(
-            state.clusterId(), nextVersion, commit.metadataLocation(), commit.offsets()));
+            state.clusterId(), nextVersion, commit.metadataLocation(), commit.offsets());
+    return set(fallsIntoCompacted(table, next) ? next.withMissedCompaction(nextVersion) : next);
+  }
+
+  /// Whether a rollback needs records again that compaction was free to remove.
+  private boolean fallsIntoCompacted(TableRecord before, TableRecord after) {
+    TopicRecord topic = state.topic(before.topic());
+    return topic != null
+        && topic.partitions().stream()
+            .anyMatch(
+                each ->
+                    after.offset(each.index())
+                        < Math.min(before.offset(each.index()), each.compaction().cleanOffset()));
   }
 
   private Decision adopt(TableRecord table, TableChange.Adopt adopt) {

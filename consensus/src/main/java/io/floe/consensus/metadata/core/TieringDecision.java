@@ -10,6 +10,7 @@ import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TieringState;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.table.TableState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -262,7 +263,8 @@ final class TieringDecision {
   /// As in Kafka, a topic stops being tiered only by deleting what is evicted.
   ///
   /// @param altered the change of the settings, which the result includes
-  static Decision disable(TopicRecord topic, TopicRecord after, MetadataEvent altered) {
+  static Decision disable(
+      TableState tables, TopicRecord topic, TopicRecord after, MetadataEvent altered) {
     if (!Boolean.parseBoolean(after.config(TopicConfigs.REMOTE_LOG_DELETE_ON_DISABLE))) {
       return invalid(
           "remote.storage.enable=false deletes the evicted records of topic "
@@ -285,6 +287,13 @@ final class TieringDecision {
       }
       if (first > 0) {
         long start = Math.max(partition.logStartOffset(), chain.get(first).baseOffset());
+        if (start
+            > Math.max(partition.logStartOffset(), tables.heldFrom(after, partition.index()))) {
+          return invalid(
+              "the table of topic "
+                  + topic.name()
+                  + " still needs evicted records: wait for it, or set floe.table=off");
+        }
         events.add(
             new MetadataEvent.PartitionsTrimmed(
                 List.of(new MetadataEvent.Trimmed(id, start, chain.get(first).id(), null)),

@@ -155,6 +155,17 @@ final class TrimDecision {
     if (first == 0 && logStart == partition.logStartOffset()) {
       return;
     }
+    if (logStart > Math.max(partition.logStartOffset(), heldFrom(item))) {
+      refused.add(
+          new MetadataEvent.TrimRefused(
+              item.partition(),
+              conflict(
+                  "the table of partition "
+                      + item.partition()
+                      + " has not reached offset "
+                      + logStart)));
+      return;
+    }
     StoredProducers table =
         first > 0 && first == lastIndex && open != null && !open.isBegun()
             ? open.producersAtBase()
@@ -165,6 +176,14 @@ final class TrimDecision {
             logStart,
             begin.id(),
             first == 0 ? partition.producersAtStart() : table));
+  }
+
+  /// Only retention names a topic version. DeleteRecords and a mirror's trim may overtake a table.
+  private long heldFrom(TrimItem item) {
+    TopicRecord topic = state.topic(item.partition().topic());
+    return topic == null || item.topicVersion() == -1
+        ? Long.MAX_VALUE
+        : state.tables().heldFrom(topic, item.partition().index());
   }
 
   /// Whether a segment lies wholly below an offset.

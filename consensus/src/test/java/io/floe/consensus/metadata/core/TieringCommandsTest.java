@@ -2,6 +2,7 @@ package io.floe.consensus.metadata.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.consensus.metadata.core.MetadataCommand.RaiseFeatureLevel;
 import io.floe.model.ObjectKey;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.FeatureLevel;
@@ -226,5 +227,15 @@ final class TieringCommandsTest {
                         PARTITION.topic(), "orders", 1, 1, settings("remote.storage.enable=true")))
                 .message())
         .contains("remote.storage.enable");
+  }
+
+  @Test
+  void switchingTieringOffWaitsForATable() {
+    log.accept(RaiseFeatureLevel.supportedByAll(log.state, FeatureLevel.RELEASE_0_4));
+    log.accept(alter("floe.table=append"));
+    evictFirst(2);
+    String off = "remote.storage.enable=false remote.log.delete.on.disable=true";
+    assertRefused(alter(off), "still needs evicted records");
+    log.accept(alter(off + " floe.table=off"));
   }
 }

@@ -2,6 +2,7 @@ package io.floe.mirror.core;
 
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MirrorSettings;
+import io.floe.model.metadata.TableConfigs;
 import io.floe.model.metadata.TopicConfigRules;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
@@ -88,6 +89,9 @@ public record SettingsPlan(PSortedMap<String, String> configs, List<String> notC
   }
 
   private static String whyLeftOut(String name, TopicConfigRules rules) {
+    if (TableConfigs.contains(name)) {
+      return "each cluster has its own tables and schema validation";
+    }
     if (MirrorSettings.isLocal(name)) {
       return "each cluster has its own replication and storage";
     }

@@ -21,6 +21,7 @@ import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.table.TableState;
 import io.floe.simulation.World;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -120,7 +121,13 @@ final class SimulatedLeader implements PartitionLeaders {
     TopicRecord topic = Objects.requireNonNull(log.metadata().topic(compacted.topic()));
     PartitionRecord partition = log.partition(compacted);
     List<PassInput> inputs =
-        PassScope.of(topic, partition, new ScopeFacts(contents(compacted)), log.nowMillis(), rules)
+        PassScope.of(
+                TableState.NONE,
+                topic,
+                partition,
+                new ScopeFacts(contents(compacted)),
+                log.nowMillis(),
+                rules)
             .inputs();
     if (inputs.size() < 2) {
       return;

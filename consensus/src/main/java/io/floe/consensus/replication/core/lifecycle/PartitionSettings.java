@@ -1,5 +1,6 @@
 package io.floe.consensus.replication.core.lifecycle;
 
+import io.floe.model.metadata.TableConfigs;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.mirror.MirrorLimits;
@@ -11,15 +12,17 @@ import io.floe.model.mirror.MirrorLimits;
 /// @param segmentRecords the record count at which a segment is rolled
 /// @param isWriterRotated whether the next live node writes the successor of a full segment
 /// @param isSyncedLater whether new segments acknowledge before the sync; the open one is unchanged
+/// @param hasTable whether an open segment that is synced later must take no more records
 public record PartitionSettings(
     long segmentBytes,
     long segmentAgeMillis,
     long segmentRecords,
     boolean isWriterRotated,
-    boolean isSyncedLater) {
+    boolean isSyncedLater,
+    boolean hasTable) {
   /// Settings without a record limit or writer rotation.
   public PartitionSettings(long segmentBytes, long segmentAgeMillis) {
-    this(segmentBytes, segmentAgeMillis, Long.MAX_VALUE, false, false);
+    this(segmentBytes, segmentAgeMillis, Long.MAX_VALUE, false, false, false);
   }
 
   public PartitionSettings {
@@ -41,6 +44,7 @@ public record PartitionSettings(
         // Only a mirror's empty batches can reach this bound.
         Math.min(MirrorLimits.SPAN_MAX, topic.number(TopicConfigs.FLOE_SEGMENT_RECORDS)),
         topic.config(TopicConfigs.FLOE_WRITER_ROTATION).equals(TopicConfigs.AT_EACH_ROLL),
-        topic.isSyncedLater());
+        topic.isSyncedLater(),
+        TableConfigs.mode(topic) != null);
   }
 }

@@ -37,7 +37,8 @@ class RollCoordinatorTest {
   @Test
   void announcesTheNextWriterOfARotatedTopic() {
     WriterRig rotated =
-        new WriterRig(3, 3, new PartitionSettings(1_000, WriterRig.AGE.toMillis(), 1, true, false));
+        new WriterRig(
+            3, 3, new PartitionSettings(1_000, WriterRig.AGE.toMillis(), 1, true, false, false));
     rotated.append(1);
     rotated.syncAllReplicas();
     NodeId next = new NodeId((rotated.self().value() + 1) % 3);

@@ -22,6 +22,7 @@ import io.floe.model.metadata.PendingRewrite;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.table.TableState;
 import io.floe.simulation.World;
 import io.floe.simulation.cluster.disk.ReplicaFile;
 import io.floe.simulation.cluster.host.SimulatedHost;
@@ -154,7 +155,8 @@ public final class CompactorShell implements CompactionSchedule.Effects, Rewrite
     Leader leader = leader(id);
     return leader == null
         ? null
-        : PassScope.of(leader.topic, leader.partition, leader, cluster.nowMillis());
+        : PassScope.of(
+            TableState.NONE, leader.topic, leader.partition, leader, cluster.nowMillis());
   }
 
   private @Nullable Leader leader(PartitionId id) {

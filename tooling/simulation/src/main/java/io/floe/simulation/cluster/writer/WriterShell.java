@@ -71,7 +71,7 @@ public final class WriterShell implements WriterEffects {
   private static final PartitionSettings BY_SIZE = new PartitionSettings(3_000, 200);
 
   private static final PartitionSettings ROTATED =
-      new PartitionSettings(3_000, 200, 20, true, false);
+      new PartitionSettings(3_000, 200, 20, true, false, false);
 
   final SimulatedHost node;
   final World<ClusterFault> world;
