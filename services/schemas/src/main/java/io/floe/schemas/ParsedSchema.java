@@ -15,6 +15,7 @@ import io.floe.schemas.format.Progress;
 import io.floe.schemas.format.SchemaBody;
 import io.floe.schemas.json.JsonSchemaBody;
 import io.floe.schemas.protobuf.ProtobufBody;
+import io.floe.schemas.shape.ShapeReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -276,8 +277,13 @@ public final class ParsedSchema {
   }
 
   /// The characters that it keeps in memory, including those of its references.
-  long weight() {
+  public long weight() {
     return body.text().length() + referencedChars();
+  }
+
+  /// A new reader of typed values, for one thread.
+  public ShapeReader shapeReader() {
+    return body.shapeReader();
   }
 
   public StoredSchema stored() {

@@ -8,6 +8,7 @@ import io.floe.schemas.format.JsonText;
 import io.floe.schemas.format.Messages;
 import io.floe.schemas.format.Progress;
 import io.floe.schemas.format.SchemaBody;
+import io.floe.schemas.shape.ShapeReader;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -97,6 +98,10 @@ public final class AvroBody implements SchemaBody {
     return schema.toString();
   }
 
+  Schema schema() {
+    return schema;
+  }
+
   @Override
   public String text() {
     return text;
@@ -159,6 +164,11 @@ public final class AvroBody implements SchemaBody {
   @Override
   public void decode(byte[] payload, JsonGenerator out) throws IOException {
     AvroDecoder.decode(schema, payload, out);
+  }
+
+  @Override
+  public ShapeReader shapeReader() {
+    return AvroShapes.reader(schema);
   }
 
   @Override

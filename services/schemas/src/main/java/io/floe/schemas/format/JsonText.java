@@ -124,7 +124,8 @@ public final class JsonText {
     return MAPPER.createObjectNode().setAll(fields);
   }
 
-  private static String describe(JsonProcessingException e) {
+  /// The reason and the place of a syntax error.
+  public static String describe(JsonProcessingException e) {
     JsonLocation at = e.getLocation();
     // The rest of Jackson's message names its own classes and settings.
     String what =

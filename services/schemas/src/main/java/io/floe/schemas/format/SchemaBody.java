@@ -2,6 +2,7 @@ package io.floe.schemas.format;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.floe.schemas.shape.ShapeReader;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,9 @@ public interface SchemaBody {
   ///
   /// Errors: [InvalidValue], also if bytes are left over.
   void decode(byte[] payload, JsonGenerator out) throws IOException;
+
+  /// A new reader of typed values.
+  ShapeReader shapeReader();
 
   /// The reverse of [#decode].
   ///

@@ -8,6 +8,7 @@ import io.floe.schemas.format.JsonText;
 import io.floe.schemas.format.Messages;
 import io.floe.schemas.format.Progress;
 import io.floe.schemas.format.SchemaBody;
+import io.floe.schemas.shape.ShapeReader;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +40,10 @@ public final class JsonSchemaBody implements SchemaBody {
     JsonDocument document = new JsonDocument(node, documents);
     document.checkReferences();
     return new JsonSchemaBody(document);
+  }
+
+  Place root() {
+    return document.root();
   }
 
   @Override
@@ -79,6 +84,11 @@ public final class JsonSchemaBody implements SchemaBody {
   @Override
   public void decode(byte[] payload, JsonGenerator out) throws IOException {
     JsonText.copy(JsonText.utf8(payload), out);
+  }
+
+  @Override
+  public ShapeReader shapeReader() {
+    return JsonShapes.reader(document.root());
   }
 
   @Override

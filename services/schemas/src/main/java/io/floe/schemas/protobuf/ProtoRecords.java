@@ -58,7 +58,12 @@ final class ProtoRecords {
     JsonText.copy(json.toString(), out);
   }
 
-  private Descriptor readMessageIndexes(CodedInputStream in) throws IOException {
+  /// A message of the schema or of its imports, by its full name.
+  @Nullable Descriptor named(String name) {
+    return types.find(name);
+  }
+
+  Descriptor readMessageIndexes(CodedInputStream in) throws IOException {
     int count = in.readSInt32();
     if (count < 0 || count > FormatLimits.PROTOBUF_DEPTH_MAX) {
       throw new InvalidValue("it claims " + count + " message indexes");

@@ -12,6 +12,7 @@ import io.floe.schemas.format.Messages;
 import io.floe.schemas.format.Progress;
 import io.floe.schemas.format.SchemaBody;
 import io.floe.schemas.protobuf.ProtoPrinter.Layout;
+import io.floe.schemas.shape.ShapeReader;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
@@ -149,6 +150,10 @@ public final class ProtobufBody implements SchemaBody {
     return Base64.getEncoder().encodeToString(served.toProto().toByteArray());
   }
 
+  ProtoRecords records() {
+    return records;
+  }
+
   @Override
   public String text() {
     return text;
@@ -210,6 +215,11 @@ public final class ProtobufBody implements SchemaBody {
   @Override
   public void decode(byte[] payload, JsonGenerator out) throws IOException {
     records.decode(payload, out);
+  }
+
+  @Override
+  public ShapeReader shapeReader() {
+    return new ProtoShapes(records);
   }
 
   @Override

@@ -3,26 +3,30 @@ package io.floe.tables.rows;
 import org.apache.iceberg.StructLike;
 import org.jspecify.annotations.Nullable;
 
-/// The values of a row or of a nested struct. Columns that were added after it was made are null.
+/// The values of a row or of a nested struct, seen in the order of the table's columns.
 final class Struct implements StructLike {
   private final @Nullable Object[] values;
+  private final int[] indexes;
 
-  Struct(@Nullable Object[] values) {
+  /// @param indexes for each column, where its value is; -1 for null
+  Struct(@Nullable Object[] values, int[] indexes) {
     this.values = values;
+    this.indexes = indexes;
   }
 
   @Override
   public int size() {
-    return values.length;
+    return indexes.length;
   }
 
   @Override
   public <T> @Nullable T get(int position, Class<T> type) {
-    return position < values.length ? type.cast(values[position]) : null;
+    int index = indexes[position];
+    return index < 0 ? null : type.cast(values[index]);
   }
 
   @Override
   public <T> void set(int position, @Nullable T value) {
-    values[position] = value;
+    values[indexes[position]] = value;
   }
 }

@@ -1,0 +1,101 @@
+package io.floe.schemas.avro;
+
+import io.floe.schemas.shape.Conversions;
+import io.floe.schemas.shape.Shape;
+import io.floe.schemas.shape.Shape.Scalar;
+import io.floe.schemas.shape.ShapeReader;
+import io.floe.schemas.shape.Shaped;
+import java.nio.ByteBuffer;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.UUID;
+import org.apache.avro.LogicalTypes;
+import org.apache.avro.Schema;
+
+/// Derives the shape of the values that [AvroValues] reads.
+final class AvroShapes {
+  private final IdentityHashMap<Schema, Shape> records = new IdentityHashMap<>();
+
+  private AvroShapes() {}
+
+  static ShapeReader reader(Schema schema) {
+    Shape shape = new AvroShapes().of(schema);
+    return (payload, budget) -> new Shaped(shape, AvroValues.read(schema, payload, budget));
+  }
+
+  private Shape of(Schema schema) {
+    return switch (schema.getType()) {
+      case NULL -> Scalar.NULL;
+      case BOOLEAN -> Scalar.BOOLEAN;
+      case INT -> logical(schema, Scalar.INT);
+      case LONG -> logical(schema, Scalar.LONG);
+      case FLOAT -> Scalar.FLOAT;
+      case DOUBLE -> Scalar.DOUBLE;
+      case STRING, ENUM -> logical(schema, Scalar.STRING);
+      case BYTES, FIXED -> binary(schema);
+      case ARRAY -> new Shape.ListOf(of(schema.getElementType()));
+      case MAP -> new Shape.MapOf(Scalar.STRING, of(schema.getValueType()));
+      case UNION -> union(schema);
+      case RECORD -> record(schema);
+    };
+  }
+
+  private Shape record(Schema schema) {
+    Shape shape = records.get(schema);
+    if (shape == null) {
+      shape =
+          new Shape.Struct(
+              () ->
+                  schema.getFields().stream()
+                      .map(field -> new Shape.Field(field.name(), of(field.schema())))
+                      .toList());
+      // A logical type inspects the fields, which can refer to this record.
+      records.put(schema, shape);
+      shape = Conversions.named(schema.getFullName(), shape);
+      records.put(schema, shape);
+    }
+    return shape;
+  }
+
+  private Shape union(Schema union) {
+    List<Schema> branches =
+        union.getTypes().stream().filter(each -> each.getType() != Schema.Type.NULL).toList();
+    if (branches.size() <= 1) {
+      return branches.isEmpty() ? Scalar.NULL : of(branches.getFirst());
+    }
+    boolean isAmbiguous =
+        branches.stream().map(Schema::getName).distinct().count() < branches.size();
+    return new Shape.Struct(
+        () ->
+            branches.stream()
+                .map(
+                    each ->
+                        new Shape.Field(
+                            isAmbiguous ? each.getFullName() : each.getName(), of(each)))
+                .toList());
+  }
+
+  private static Shape logical(Schema schema, Shape base) {
+    String name =
+        schema.getLogicalType() == null
+            ? schema.getProp("connect.name")
+            : schema.getLogicalType().getName();
+    return name == null ? base : Conversions.named(name, base);
+  }
+
+  private static Shape binary(Schema schema) {
+    if (schema.getLogicalType() instanceof LogicalTypes.Decimal decimal) {
+      return Scalar.BYTES.as(
+          Conversions.decimal(decimal.getPrecision(), decimal.getScale()),
+          bytes -> Conversions.unscaled((ByteBuffer) bytes, decimal.getScale()));
+    }
+    if (schema.getLogicalType() instanceof LogicalTypes.Uuid) {
+      return Scalar.BYTES.as(
+          Scalar.STRING,
+          bytes ->
+              new UUID(((ByteBuffer) bytes).getLong(0), ((ByteBuffer) bytes).getLong(Long.BYTES))
+                  .toString());
+    }
+    return Scalar.BYTES;
+  }
+}

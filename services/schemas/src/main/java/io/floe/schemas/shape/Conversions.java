@@ -1,0 +1,189 @@
+package io.floe.schemas.shape;
+
+import io.floe.schemas.format.InvalidValue;
+import io.floe.schemas.format.JsonText;
+import io.floe.schemas.format.Messages;
+import io.floe.schemas.shape.Shape.Scalar;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.RoundingMode;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoField;
+import java.time.temporal.TemporalAccessor;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.LongUnaryOperator;
+
+/// The logical types that the formats share: times and decimals.
+public final class Conversions {
+  /// What SQL engines can hold.
+  public static final int PRECISION_MAX = 38;
+
+  /// Printing or rescaling a decimal takes more than linear time.
+  private static final int DECIMAL_BYTES_MAX = 512;
+
+  private static final int SCALE_MAX = 1_000;
+
+  private static final long MICROS_PER_DAY = 86_400_000_000L;
+  private static final LongUnaryOperator MILLIS = millis -> Math.multiplyExact(millis, 1_000);
+  private static final LongUnaryOperator MICROS = micros -> micros;
+  private static final LongUnaryOperator NANOS = nanos -> Math.floorDiv(nanos, 1_000);
+
+  private Conversions() {}
+
+  /// Applies a logical type of Avro, Connect or Debezium, or a `format` of JSON Schema. Returns
+  /// `base` if the name is unknown or does not suit it.
+  public static Shape named(String name, Shape base) {
+    return switch (base.decoded()) {
+      case Scalar.INT, Scalar.LONG -> ofNumber(name, base);
+      case Scalar.STRING -> ofText(name, base);
+      case Shape.Struct struct when name.equals("io.debezium.data.VariableScaleDecimal") ->
+          variableScale(struct.fields(), base);
+      default -> base;
+    };
+  }
+
+  private static Shape ofNumber(String name, Shape base) {
+    return switch (name) {
+      case "date", "org.apache.kafka.connect.data.Date", "io.debezium.time.Date" ->
+          base.as(Scalar.DATE, days -> Math.toIntExact(((Number) days).longValue()));
+      case "time-millis", "org.apache.kafka.connect.data.Time", "io.debezium.time.Time" ->
+          time(base, Scalar.TIME, MILLIS);
+      case "time-micros", "io.debezium.time.MicroTime" -> time(base, Scalar.TIME, MICROS);
+      case "io.debezium.time.NanoTime" -> time(base, Scalar.TIME, NANOS);
+      case "timestamp-millis", "org.apache.kafka.connect.data.Timestamp" ->
+          time(base, Scalar.TIMESTAMP, MILLIS);
+      case "timestamp-micros" -> time(base, Scalar.TIMESTAMP, MICROS);
+      case "timestamp-nanos" -> time(base, Scalar.TIMESTAMP, NANOS);
+      case "local-timestamp-millis", "io.debezium.time.Timestamp" ->
+          time(base, Scalar.LOCAL_TIMESTAMP, MILLIS);
+      case "local-timestamp-micros", "io.debezium.time.MicroTimestamp" ->
+          time(base, Scalar.LOCAL_TIMESTAMP, MICROS);
+      case "local-timestamp-nanos", "io.debezium.time.NanoTimestamp" ->
+          time(base, Scalar.LOCAL_TIMESTAMP, NANOS);
+      default -> base;
+    };
+  }
+
+  private static Shape time(Shape base, Scalar type, LongUnaryOperator toMicros) {
+    return base.as(
+        type,
+        number -> {
+          long micros = toMicros.applyAsLong(((Number) number).longValue());
+          if (type == Scalar.TIME && (micros < 0 || micros >= MICROS_PER_DAY)) {
+            throw new InvalidValue(number + " is out of range for a time of day");
+          }
+          return micros;
+        });
+  }
+
+  private static Shape ofText(String name, Shape base) {
+    return switch (name) {
+      case "date", "io.debezium.time.IsoDate" ->
+          base.as(
+              Scalar.DATE,
+              text ->
+                  Math.toIntExact(
+                      LocalDate.parse((String) text, DateTimeFormatter.ISO_DATE).toEpochDay()));
+      case "io.debezium.time.IsoTime" ->
+          base.as(
+              Scalar.TIME,
+              text ->
+                  LocalTime.parse((String) text, DateTimeFormatter.ISO_TIME).toNanoOfDay() / 1_000);
+      case "date-time", "io.debezium.time.ZonedTimestamp" ->
+          base.as(Scalar.TIMESTAMP, Conversions::parseTimestamp);
+      case "io.debezium.time.IsoTimestamp" ->
+          base.as(Scalar.LOCAL_TIMESTAMP, Conversions::parseTimestamp);
+      default -> base;
+    };
+  }
+
+  /// Text without an offset, which Python often writes, is taken as UTC.
+  private static long parseTimestamp(Object text) {
+    TemporalAccessor parsed =
+        DateTimeFormatter.ISO_DATE_TIME.parse(((String) text).replace(' ', 'T'));
+    ZoneOffset offset =
+        parsed.isSupported(ChronoField.OFFSET_SECONDS) ? ZoneOffset.from(parsed) : ZoneOffset.UTC;
+    return micros(
+        LocalDateTime.from(parsed).toEpochSecond(offset), parsed.get(ChronoField.NANO_OF_SECOND));
+  }
+
+  /// Errors: `ArithmeticException`, `DateTimeException`.
+  public static long micros(long seconds, int nanos) {
+    return Math.addExact(
+        Math.multiplyExact(seconds, 1_000_000),
+        ChronoField.NANO_OF_SECOND.checkValidValue(nanos) / 1_000);
+  }
+
+  private static Shape variableScale(List<Shape.Field> fields, Shape base) {
+    if (!fields.stream()
+        .map(field -> field.shape().decoded())
+        .toList()
+        .equals(List.of(Scalar.INT, Scalar.BYTES))) {
+      return base;
+    }
+    return new Shape.Encoded(
+        Scalar.STRING,
+        (value, budget) -> {
+          if (base.decode(value, budget) instanceof Object[] parts
+              && fields.getFirst().shape().decode(parts[0], budget) instanceof Integer scale
+              && fields.getLast().shape().decode(parts[1], budget) instanceof ByteBuffer bytes) {
+            return text(unscaled(bytes, scale), budget);
+          }
+          throw new InvalidValue("a decimal lacks its scale or its value");
+        });
+  }
+
+  /// The shape for any `BigDecimal` of a declared type. It is text if no SQL decimal has that type.
+  ///
+  /// @param scale negative if it is unknown
+  public static Shape decimal(int precision, int scale) {
+    if (precision < 1 || precision > PRECISION_MAX || scale < 0 || scale > precision) {
+      return new Shape.Encoded(Scalar.STRING, (value, budget) -> text((BigDecimal) value, budget));
+    }
+    return new Shape.Encoded(
+        new Shape.Decimal(precision, scale),
+        (value, _) -> {
+          BigDecimal given = (BigDecimal) value;
+          if (hasModerateScale(given)) {
+            BigDecimal scaled = given.setScale(scale, RoundingMode.DOWN);
+            if (scaled.precision() <= precision && scaled.compareTo(given) == 0) {
+              return scaled;
+            }
+          }
+          throw new InvalidValue(
+              "%s does not fit decimal(%s, %s)".formatted(Messages.brief(given), precision, scale));
+        });
+  }
+
+  private static String text(BigDecimal number, ValueBudget budget) {
+    return budget.counted(hasModerateScale(number) ? number.toPlainString() : number.toString());
+  }
+
+  private static boolean hasModerateScale(BigDecimal number) {
+    return Math.abs((long) number.scale()) <= SCALE_MAX;
+  }
+
+  /// Reads an unscaled value in big-endian two's complement. Errors: [InvalidValue].
+  public static BigDecimal unscaled(ByteBuffer bytes, int scale) {
+    if (!bytes.hasRemaining() || bytes.remaining() > DECIMAL_BYTES_MAX) {
+      throw new InvalidValue("a decimal has " + bytes.remaining() + " bytes");
+    }
+    return new BigDecimal(
+        new BigInteger(bytes.array(), bytes.arrayOffset(), bytes.remaining()), scale);
+  }
+
+  /// Like [JsonText#utf8], but fast for valid text.
+  public static String utf8(byte[] bytes, int from, int length) {
+    String text = new String(bytes, from, length, StandardCharsets.UTF_8);
+    return text.indexOf('\uFFFD') < 0
+        ? text
+        : JsonText.utf8(Arrays.copyOfRange(bytes, from, from + length));
+  }
+}

@@ -1,0 +1,114 @@
+package io.floe.schemas.shape;
+
+import io.floe.schemas.format.InvalidValue;
+import io.floe.schemas.format.Messages;
+import java.time.DateTimeException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The type of a value, independent of its format. Every value can be null.
+///
+/// Shapes form a graph: all uses of a named type share one [Struct], which can contain itself. Code
+/// that expands the graph to a tree must bound its work.
+///
+/// Thread-safety: none.
+public sealed interface Shape {
+  enum Scalar implements Shape {
+    BOOLEAN,
+    INT,
+    LONG,
+    FLOAT,
+    DOUBLE,
+    /// A `String` without unpaired surrogates.
+    STRING,
+    /// A `ByteBuffer` that wraps a whole array.
+    BYTES,
+    /// An `Integer` of days since 1970.
+    DATE,
+    /// A `Long` of microseconds since midnight.
+    TIME,
+    /// A `Long` of microseconds since 1970, in an unknown time zone.
+    LOCAL_TIMESTAMP,
+    /// A `Long` of microseconds since 1970 in UTC.
+    TIMESTAMP,
+    /// Any JSON: a `JsonNode`, a [Shaped], or a `List` or `Map` of these.
+    JSON,
+    /// The schema allows only null. A value that disregards this is like one of [#JSON].
+    NULL
+  }
+
+  /// A `BigDecimal` with this scale and at most this precision.
+  record Decimal(int precision, int scale) implements Shape {}
+
+  /// A `List`.
+  record ListOf(Shape element) implements Shape {}
+
+  /// A `Map` whose keys are scalars or decimals, and never null.
+  record MapOf(Shape key, Shape value) implements Shape {}
+
+  record Field(String name, Shape shape) {}
+
+  /// An `Object[]` with an element for each field. If it has one more, that is null or a `Map` of
+  /// the JSON properties that the schema does not declare.
+  final class Struct implements Shape {
+    private final Supplier<List<Field>> source;
+    private @Nullable List<Field> fields;
+
+    /// @param source is called on first use, and must not fail
+    public Struct(Supplier<List<Field>> source) {
+      this.source = source;
+    }
+
+    public List<Field> fields() {
+      if (fields == null) {
+        fields = source.get();
+      }
+      return fields;
+    }
+  }
+
+  /// A value that has yet to be decoded, so that a part which nobody reads cannot fail.
+  ///
+  /// @param decoded is not itself encoded
+  record Encoded(Shape decoded, Decoder decoder) implements Shape {
+    @Override
+    public @Nullable Object decode(@Nullable Object value, ValueBudget budget) {
+      return value == null ? null : decoder.decode(value, budget);
+    }
+  }
+
+  @FunctionalInterface
+  interface Decoder {
+    /// Errors: `InvalidValue`.
+    @Nullable Object decode(Object value, ValueBudget budget);
+  }
+
+  /// The shape of what [#decode] returns.
+  default Shape decoded() {
+    return this;
+  }
+
+  /// Decodes the outermost level of a value. Errors: `InvalidValue`.
+  default @Nullable Object decode(@Nullable Object value, ValueBudget budget) {
+    return value;
+  }
+
+  /// The shape whose values are decoded like these, and then converted to values of `target`.
+  default Shape as(Shape target, Function<Object, @Nullable Object> conversion) {
+    return new Encoded(
+        target.decoded(),
+        (value, budget) -> {
+          Object decoded = decode(value, budget);
+          try {
+            return decoded == null ? null : target.decode(conversion.apply(decoded), budget);
+          } catch (ArithmeticException | DateTimeException _) {
+            throw new InvalidValue(
+                Messages.brief(decoded instanceof Object[] parts ? Arrays.toString(parts) : decoded)
+                    + " is invalid or out of range for its type");
+          }
+        });
+  }
+}

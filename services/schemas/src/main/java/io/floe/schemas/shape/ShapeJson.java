@@ -1,0 +1,137 @@
+package io.floe.schemas.shape;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.floe.schemas.format.BoundedText;
+import io.floe.schemas.format.InvalidValue;
+import io.floe.schemas.format.JsonText;
+import io.floe.schemas.format.Messages;
+import io.floe.schemas.shape.Shape.Scalar;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Prints a typed value as JSON. Bytes are base64, times are ISO 8601, and null fields are left
+/// out. Objects and arrays that came as JSON keep their content.
+public final class ShapeJson {
+  private final JsonGenerator out;
+  private final ValueBudget budget;
+
+  private ShapeJson(JsonGenerator out, ValueBudget budget) {
+    this.out = out;
+    this.budget = budget;
+  }
+
+  /// Errors: [InvalidValue].
+  public static String print(Shape shape, Object value, ValueBudget budget) {
+    BoundedText text = new BoundedText(budget.charsLeft());
+    try (JsonGenerator out = JsonText.generator(text)) {
+      new ShapeJson(out, budget).write(shape, value, 1);
+    } catch (IOException e) {
+      throw new InvalidValue(Messages.of(e));
+    }
+    return budget.counted(escapeSurrogates(text.toString()));
+  }
+
+  private void write(Shape shape, @Nullable Object value, int depth) throws IOException {
+    ValueBudget.requireDepth(depth);
+    if (value == null) {
+      out.writeNull();
+      return;
+    }
+    switch (shape) {
+      case Shape.Encoded _ when value instanceof JsonNode node && node.isContainerNode() ->
+          out.writeTree(node);
+      case Shape.Encoded _ -> write(shape.decoded(), shape.decode(value, budget), depth);
+      case Shape.Decimal _ -> out.writeNumber((BigDecimal) value);
+      case Scalar scalar -> scalar(scalar, value, depth);
+      case Shape.ListOf list -> {
+        out.writeStartArray();
+        for (Object element : (List<?>) value) {
+          write(list.element(), element, depth + 1);
+        }
+        out.writeEndArray();
+      }
+      case Shape.MapOf map -> {
+        out.writeStartObject();
+        for (Map.Entry<?, ?> entry : ((Map<?, ?>) value).entrySet()) {
+          out.writeFieldName(String.valueOf(entry.getKey()));
+          write(map.value(), entry.getValue(), depth + 1);
+        }
+        out.writeEndObject();
+      }
+      case Shape.Struct struct -> {
+        out.writeStartObject();
+        int position = 0;
+        for (Shape.Field field : struct.fields()) {
+          Object each = ((Object[]) value)[position++];
+          if (each != null) {
+            out.writeFieldName(field.name());
+            write(field.shape(), each, depth + 1);
+          }
+        }
+        out.writeEndObject();
+      }
+    }
+  }
+
+  private void scalar(Scalar type, Object value, int depth) throws IOException {
+    switch (type) {
+      case BOOLEAN -> out.writeBoolean((boolean) value);
+      case INT, LONG -> out.writeNumber(((Number) value).longValue());
+      case FLOAT -> out.writeNumber((float) value);
+      case DOUBLE -> out.writeNumber((double) value);
+      case STRING -> out.writeString((String) value);
+      case BYTES -> out.writeObject(value);
+      case DATE -> out.writeString(LocalDate.ofEpochDay((int) value).toString());
+      case TIME -> out.writeString(DateTimeFormatter.ISO_LOCAL_TIME.format(utc(value)));
+      case LOCAL_TIMESTAMP ->
+          out.writeString(DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(utc(value)));
+      case TIMESTAMP -> out.writeString(DateTimeFormatter.ISO_INSTANT.format(utc(value)));
+      case JSON, NULL -> {
+        switch (value) {
+          case Shaped shaped -> write(shaped.shape(), shaped.value(), depth);
+          case List<?> _ -> write(new Shape.ListOf(type), value, depth);
+          case Map<?, ?> _ -> write(new Shape.MapOf(Scalar.STRING, type), value, depth);
+          default -> out.writeTree((JsonNode) value);
+        }
+      }
+    }
+  }
+
+  private static OffsetDateTime utc(Object micros) {
+    return Instant.EPOCH.plus((long) micros, ChronoUnit.MICROS).atOffset(ZoneOffset.UTC);
+  }
+
+  /// UTF-8 cannot hold an unpaired surrogate, but JSON's escape can.
+  private static String escapeSurrogates(String json) {
+    StringBuilder escaped = new StringBuilder();
+    int from = 0;
+    for (int at = unpairedSurrogate(json, 0); at >= 0; at = unpairedSurrogate(json, from)) {
+      escaped.append(json, from, at).append("\\u").append(Integer.toHexString(json.charAt(at)));
+      from = at + 1;
+    }
+    return from == 0 ? json : escaped.append(json, from, json.length()).toString();
+  }
+
+  /// The index of the next one, or -1.
+  static int unpairedSurrogate(String text, int from) {
+    int at = from;
+    while (at < text.length()) {
+      int point = text.codePointAt(at);
+      if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
+        return at;
+      }
+      at += Character.charCount(point);
+    }
+    return -1;
+  }
+}

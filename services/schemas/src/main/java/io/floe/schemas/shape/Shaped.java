@@ -1,0 +1,6 @@
+package io.floe.schemas.shape;
+
+import org.jspecify.annotations.Nullable;
+
+/// A value with its shape.
+public record Shaped(Shape shape, @Nullable Object value) {}

@@ -1,0 +1,52 @@
+package io.floe.schemas.shape;
+
+import io.floe.schemas.format.FormatLimits;
+import io.floe.schemas.format.InvalidValue;
+
+/// Bounds the memory and time that one record takes. A few bytes can stand for 2^60 nulls, or
+/// repeat a long name from the schema.
+public final class ValueBudget {
+  private static final int VALUES_MIN = 50_000;
+  private static final int VALUES_MAX = 500_000;
+  private static final int CHARS_MIN = 1 << 20;
+  private static final int CHARS_MAX = 32 << 20;
+  private static final long PER_BYTE = 256;
+
+  private final long valuesMax;
+  private final long charsMax;
+  private long values;
+  private long chars;
+
+  public ValueBudget(int recordBytes) {
+    valuesMax = Math.min(VALUES_MAX, VALUES_MIN + PER_BYTE * recordBytes);
+    charsMax = Math.min(CHARS_MAX, CHARS_MIN + PER_BYTE * recordBytes);
+  }
+
+  /// Errors: [InvalidValue].
+  public void countValues(int more) {
+    values += more;
+    if (values > valuesMax) {
+      throw new InvalidValue("it has more than " + valuesMax + " values");
+    }
+  }
+
+  /// Counts and returns text that the record's own size does not bound. Errors: [InvalidValue].
+  public String counted(String text) {
+    chars += text.length();
+    if (chars > charsMax) {
+      throw new InvalidValue("it expands to more than " + charsMax + " characters");
+    }
+    return text;
+  }
+
+  int charsLeft() {
+    return (int) (charsMax - chars);
+  }
+
+  /// Errors: [InvalidValue].
+  public static void requireDepth(int depth) {
+    if (depth > FormatLimits.DEPTH_MAX) {
+      throw new InvalidValue("it is nested more than " + FormatLimits.DEPTH_MAX + " deep");
+    }
+  }
+}

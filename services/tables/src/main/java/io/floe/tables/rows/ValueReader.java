@@ -1,0 +1,204 @@
+package io.floe.tables.rows;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.floe.model.batch.RecordCursor;
+import io.floe.model.schema.SchemaFormat;
+import io.floe.model.schema.SchemaRefusal;
+import io.floe.model.schema.SchemaState;
+import io.floe.model.schema.StoredSchema;
+import io.floe.model.schema.Subject;
+import io.floe.model.schema.SubjectVersion;
+import io.floe.schemas.ParsedSchema;
+import io.floe.schemas.SchemaCache;
+import io.floe.schemas.SchemaFrame;
+import io.floe.schemas.format.InvalidValue;
+import io.floe.schemas.registry.SchemaGuids;
+import io.floe.schemas.registry.Versions;
+import io.floe.schemas.shape.ConnectShapes;
+import io.floe.schemas.shape.Conversions;
+import io.floe.schemas.shape.JsonTrees;
+import io.floe.schemas.shape.Shape;
+import io.floe.schemas.shape.Shape.Scalar;
+import io.floe.schemas.shape.ShapeReader;
+import io.floe.schemas.shape.Shaped;
+import io.floe.schemas.shape.ValueBudget;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the schema of each record of a round, and reads the value with it.
+final class ValueReader {
+  /// The shape of JSON without a schema. Its encoded value is the record's text.
+  static final Shape PLAIN =
+      new Shape.Encoded(Scalar.JSON, (text, budget) -> JsonTrees.parse((String) text, budget));
+
+  /// Characters of the schemas that are kept, each of which takes some 20 bytes.
+  private static final long WEIGHT_MAX = 2 << 20;
+
+  private static final int ENTRY_WEIGHT = 1 << 10;
+
+  /// Outlasts the rounds, because it hashes every schema of the registry.
+  private static final SchemaGuids GUIDS = new SchemaGuids();
+
+  private sealed interface Lookup {}
+
+  private record Found(int id, SchemaFormat format, ShapeReader reader) implements Lookup {}
+
+  private record Missing(String reason) implements Lookup {}
+
+  private final List<String> subjects;
+  private final SchemaSource schemas;
+  private final SchemaCache cache;
+  private final Runnable onEviction;
+  private final SchemaFrame frame = new SchemaFrame();
+
+  /// By id and by GUID.
+  private final Map<Object, Lookup> registered = new HashMap<>();
+
+  /// By the text of an envelope's schema. [#PLAIN] if that is not a schema of Connect.
+  private final Map<String, Shape> embedded = new HashMap<>();
+
+  private long weight;
+  private String lastEmbedded = "null";
+  private @Nullable Lookup latestJsonSchema;
+  private int schemaId;
+
+  /// @param onEviction is told when the shapes returned so far will not be returned again
+  ValueReader(List<String> subjects, SchemaSource schemas, SchemaCache cache, Runnable onEviction) {
+    this.subjects = List.copyOf(subjects);
+    this.schemas = schemas;
+    this.cache = cache;
+    this.onEviction = onEviction;
+  }
+
+  /// Null for a tombstone. Errors: [InvalidValue], and those of [SchemaSource#latest].
+  @Nullable Shaped read(RecordCursor record, ValueBudget budget) {
+    schemaId = 0;
+    if (!record.hasValue()) {
+      return null;
+    }
+    if (frame.readValue(record)) {
+      Found found = find(frame.hasGuid() ? frame.guid() : frame.id());
+      schemaId = found.id();
+      return found.reader().read(frame.payload(found.format()), budget);
+    }
+    if (frame.isInHeader()) {
+      throw new InvalidValue(frame.problem());
+    }
+    byte[] bytes = new byte[record.valueSize()];
+    record.buffer().get(record.valuePosition(), bytes);
+    return json(bytes, budget);
+  }
+
+  /// The id of the schema that the last read used, or 0.
+  int schemaId() {
+    return schemaId;
+  }
+
+  private @Nullable Shaped json(byte[] bytes, ValueBudget budget) {
+    String text = Conversions.utf8(bytes, 0, bytes.length);
+    Envelope envelope = Envelope.split(text, lastEmbedded);
+    if (envelope != null) {
+      Shape shape = embedded(envelope.schema());
+      if (!shape.equals(PLAIN)) {
+        JsonNode payload = JsonTrees.parse(envelope.payload(), budget);
+        return payload.isNull() ? null : new Shaped(shape, payload);
+      }
+    }
+    if (latestJsonSchema == null) {
+      latestJsonSchema = latestJsonSchema(schemas.latest());
+    }
+    if (latestJsonSchema instanceof Found found) {
+      schemaId = found.id();
+      return found.reader().read(bytes, budget);
+    }
+    return new Shaped(PLAIN, text);
+  }
+
+  private Shape embedded(String schema) {
+    lastEmbedded = schema;
+    Shape shape = embedded.get(schema);
+    if (shape == null) {
+      try {
+        shape =
+            schema.equals("null")
+                ? Scalar.JSON
+                : ConnectShapes.of(JsonTrees.parse(schema, new ValueBudget(schema.length())));
+      } catch (InvalidValue _) {
+        shape = PLAIN;
+      }
+      makeRoom(schema.length());
+      embedded.put(schema, shape);
+    }
+    return shape;
+  }
+
+  private Lookup latestJsonSchema(SchemaState state) {
+    for (String name : subjects) {
+      Subject subject = state.subjects().get(name);
+      if (subject != null) {
+        for (Subject.Version version : subject.live().reversed()) {
+          if (state.schema(version).format() == SchemaFormat.JSON) {
+            return lookUp(state, version.id());
+          }
+        }
+      }
+    }
+    return new Missing("no subject has a JSON Schema");
+  }
+
+  private Found find(Object name) {
+    Lookup lookup = registered.get(name);
+    if (lookup == null) {
+      lookup = lookUp(schemas.current(), name);
+      if (lookup instanceof Missing) {
+        lookup = lookUp(schemas.latest(), name);
+        makeRoom(0);
+      }
+      registered.put(name, lookup);
+    }
+    return switch (lookup) {
+      case Found found -> found;
+      case Missing missing -> throw new InvalidValue(missing.reason());
+    };
+  }
+
+  private Lookup lookUp(SchemaState state, Object name) {
+    try {
+      for (int id : name instanceof UUID guid ? GUIDS.ids(state, guid) : List.of((Integer) name)) {
+        StoredSchema stored = Versions.schema(state, id);
+        if (state.uses(id).stream().map(SubjectVersion::subject).anyMatch(this::isUsable)) {
+          ParsedSchema schema = cache.parse(state, stored);
+          makeRoom(schema.weight());
+          return new Found(id, schema.format(), schema.shapeReader());
+        }
+      }
+      return new Missing(
+          "schema "
+              + name
+              + " is not one of this topic's; add its subject to floe.schema.subjects");
+    } catch (SchemaRefusal refusal) {
+      return new Missing(refusal.text());
+    }
+  }
+
+  /// Columns show a schema to the table's readers, so a producer must not be able to choose another
+  /// topic's. Subjects that are named after a record type are meant to be shared.
+  private boolean isUsable(String subject) {
+    return subjects.contains(subject) || !(subject.endsWith("-value") || subject.endsWith("-key"));
+  }
+
+  private void makeRoom(long chars) {
+    // A few large schemas must not evict each other for every record.
+    long added = ENTRY_WEIGHT + chars;
+    if (weight + added > WEIGHT_MAX && registered.size() + embedded.size() >= 3) {
+      registered.clear();
+      embedded.clear();
+      weight = 0;
+      onEviction.run();
+    }
+    weight += added;
+  }
+}
