@@ -46,7 +46,7 @@ class MetadataSeededTest {
     assertThat(eventKinds)
         .hasSize(
             MetadataEvent.class.getPermittedSubclasses().length
-                - 5 // Tiered storage, schemas and mirrors have simulations of their own.
+                - 6 // Tiered storage, schemas, mirrors and tables have simulations of their own.
                 + MetadataEvent.CompactionEvent.class.getPermittedSubclasses().length
                 + MetadataEvent.SecurityEvent.class.getPermittedSubclasses().length);
     assertThat(refusals)
