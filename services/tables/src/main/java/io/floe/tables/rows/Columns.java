@@ -8,7 +8,9 @@ import org.apache.iceberg.types.Types;
 
 /// The columns that every table has. Their ids are those that a catalog assigns to a new table.
 public final class Columns {
-  public static final String PARTITION = "_partition";
+  /// Iceberg reserves `_partition`, and Spark refuses to read a column of that name.
+  public static final String PARTITION = "_partition_id";
+
   public static final String OFFSET = "_offset";
   public static final String TIMESTAMP = "_timestamp";
   public static final String KEY = "_key";
