@@ -87,6 +87,21 @@ restore:
   # Without --accept-loss it only reports what would be kept and lost.
   args: []
 
+# Iceberg tables of topics.
+tables:
+  # s3://BUCKET[/PREFIX], which must not overlap tiering.url. Empty: off.
+  url: ""
+  # These four mean the same as in `tiering`, and are not inherited from there.
+  region: ""
+  endpoint: ""
+  pathStyle: false
+  credentialsSecret: ""
+  # A Secret whose entries, such as polaris.properties, are the profiles of external REST catalogs. It is
+  # mounted at /etc/floe-catalogs.
+  profilesSecret: ""
+  # How many tables a node writes at a time. Each can use a core.
+  threads: 1
+
 mirror:
   # A Secret whose entries, such as old.properties, are the client profiles of mirrors' sources. It is
   # mounted at /etc/floe-mirror, where the profiles can refer to its other entries.

@@ -87,6 +87,21 @@ floe.conf: |
   floe.tiering.s3.credentials = aws-default
   {{- end }}
   {{- end }}
+  {{- if (.Values.tables).url }}
+  floe.tables.url = {{ quote .Values.tables.url }}
+  floe.tables.threads = {{ .Values.tables.threads | default 1 | int }}
+  floe.tables.s3.region = {{ required "tables.url needs tables.region" .Values.tables.region | quote }}
+  floe.tables.s3.endpoint = {{ .Values.tables.endpoint | default "" | quote }}
+  floe.tables.s3.path-style = {{ .Values.tables.pathStyle | default false }}
+  {{- if .Values.tables.credentialsSecret }}
+  floe.tables.s3.credentials-file = "/etc/floe-tables-s3/credentials"
+  {{- else }}
+  floe.tables.s3.credentials = aws-default
+  {{- end }}
+  {{- if .Values.tables.profilesSecret }}
+  floe.tables.profiles-dir = "/etc/floe-catalogs"
+  {{- end }}
+  {{- end }}
   {{- if (.Values.mirror).profilesSecret }}
   floe.mirror.profiles-dir = "/etc/floe-mirror"
   {{- end }}
@@ -143,6 +158,9 @@ only for those above the next one. So that happens if a ready pod is above one t
 {{- end -}}
 {{- if and (.Values.serviceAccount).annotations (not (.Values.serviceAccount).create) -}}
 {{- fail "serviceAccount.annotations needs serviceAccount.create=true: the chart does not change an existing account" -}}
+{{- end -}}
+{{- if and (or (.Values.tables).credentialsSecret (.Values.tables).profilesSecret) (not (.Values.tables).url) -}}
+{{- fail "tables.credentialsSecret and tables.profilesSecret need tables.url: the tables of every catalog are stored there" -}}
 {{- end -}}
 {{- if and (.Values.restore).enabled (or (gt $replicas 0) (not (.Values.tiering).url)) -}}
 {{- fail "restore.enabled needs replicas=0 and tiering.url: it fills the volume of pod 0 from the object store" -}}

@@ -90,6 +90,8 @@ security: {{ .Values.security.secret | quote }}
 tls: {{ .Values.security.tlsSecret | default "" | quote }}
 s3: {{ (.Values.tiering).credentialsSecret | default "" | quote }}
 mirror: {{ (.Values.mirror).profilesSecret | default "" | quote }}
+tables-s3: {{ (.Values.tables).credentialsSecret | default "" | quote }}
+catalogs: {{ (.Values.tables).profilesSecret | default "" | quote }}
 {{- end -}}
 
 {{- define "floe.mounts" -}}

@@ -231,6 +231,48 @@ final class HelmChartMultiJvmTest {
   }
 
   @Test
+  void givesNodesTheStoreAndTheCatalogsOfTables() throws Exception {
+    HelmChart chart =
+        HelmChart.render(
+            "tables: {url: 's3://lake/t', region: r, endpoint: 'http://s3', pathStyle: true,"
+                + " credentialsSecret: keys, profilesSecret: p, threads: 2}");
+    assertThat(chart.get("ConfigMap/floe").at("/data/floe.conf").asText().lines())
+        .contains(
+            "floe.tables.url = \"s3://lake/t\"",
+            "floe.tables.threads = 2",
+            "floe.tables.s3.region = \"r\"",
+            "floe.tables.s3.endpoint = \"http://s3\"",
+            "floe.tables.s3.path-style = true",
+            "floe.tables.s3.credentials-file = \"/etc/floe-tables-s3/credentials\"",
+            "floe.tables.profiles-dir = \"/etc/floe-catalogs\"");
+    assertFields(chart.volume("tables-s3"), "/secret/secretName=keys");
+    assertFields(chart.volume("catalogs"), "/secret/secretName=p");
+    assertThat(chart.container().path("volumeMounts").findValuesAsText("mountPath"))
+        .contains("/etc/floe-tables-s3", "/etc/floe-catalogs");
+
+    // Null is what `--reuse-values` makes of an older release's values.
+    HelmChart least = HelmChart.render("tables: {url: 's3://lake', region: r, threads: null}");
+    assertThat(least.get("ConfigMap/floe").at("/data/floe.conf").asText())
+        .contains("floe.tables.s3.credentials = aws-default", "floe.tables.threads = 1");
+    assertThat(HelmChart.render("tables: null").podTemplate())
+        .isEqualTo(HelmChart.render("").podTemplate());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {url: "s3://lake"}               | tables.url needs tables.region
+          {url: "file:///lake", region: r} | match pattern
+          {profilesSecret: p}              | need tables.url
+          {threads: 0}                     | threads
+          """)
+  void refusesWrongValuesOfTables(String values, String message) throws Exception {
+    assertThat(HelmChart.helm("tables: " + values, "template", "floe").err()).contains(message);
+  }
+
+  @Test
   void runsThePodsWithACreatedOrAnExistingServiceAccount() throws Exception {
     HelmChart created =
         HelmChart.render(

@@ -40,6 +40,7 @@ final class PreStopHookTest {
           """
           healthy                   | 1,2,3 | ''                              | 1 2 3 | 1 2 3 | 1 2 | false
           a topic with one replica  | ''    | UNBALANCED:                     | 1 2 3 | 1 2 3 | 1 2 | false
+          tables are stuck          | 1,2,3 | TABLE_STOPPED:1 TABLE_FAILING:2 | 1 2 3 | 1 2 3 | 1 2 | false
           a replica is down         | 2,3   | NODE_DOWN:1 UNDER_REPLICATED:1  | 2 3   | 2 3   | 2   | true
           a voter is down           | 13,33 | NODE_DOWN:1                     | 2 3   | 2 3   | 2   | true
           a repaired node is down   | 2,3,4 | NODE_DOWN:1                     | 2 3 4 | 2 3 4 | 2 4 | false
