@@ -53,6 +53,7 @@ final class ArchitectureTest {
           entry("streams", Set.of("api")),
           entry("admin-client", Set.of("api")),
           entry("mirror", Set.of("api", "admin-client")),
+          entry("tables", Set.of("api", "schemas", "storage-io")),
           entry("http", Set.of("api", "security", "schemas")),
           entry("server", Set.of("api", "security", "actors")),
           entry("client", Set.of("api", "actors", "server", "streams")),
@@ -186,6 +187,18 @@ final class ArchitectureTest {
   void onlyTheSchemasModuleUsesTheFormatsLibraries() {
     Stream.of("org.apache.avro..", "com.google.protobuf..", "com.squareup..", "com.networknt..")
         .forEach(library -> onlyUsedBy(library, "schemas"));
+  }
+
+  @Test
+  void onlyTheTablesModuleUsesIcebergAndParquet() {
+    Stream.of("org.apache.iceberg..", "org.apache.parquet..")
+        .forEach(library -> onlyUsedBy(library, "tables"));
+  }
+
+  /// Its jars come without their dependencies, only for Parquet to link against.
+  @Test
+  void noModuleUsesHadoop() {
+    onlyUsedBy("org.apache.hadoop..");
   }
 
   @Test

@@ -46,6 +46,9 @@ final class ClassesAheadTest {
               .collect(Collectors.toSet());
     }
     assertThat(loaded).hasSizeGreaterThan(1_000);
+    assertThat(loaded)
+        .as("a node without a table loads none of its libraries")
+        .noneMatch(name -> name.matches("org.apache.(iceberg|parquet|hadoop).*"));
     assertThat((double) loaded.stream().filter(listed::contains).count() / loaded.size())
         .as("known share; copy %s over %s in the resources of client", fresh.toAbsolutePath(), LIST)
         .isGreaterThan(KNOWN_MIN);

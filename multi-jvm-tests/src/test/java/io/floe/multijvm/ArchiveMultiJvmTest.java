@@ -39,7 +39,7 @@ final class ArchiveMultiJvmTest {
       "--kafka 127.0.0.1:0 --native 127.0.0.1:0 --cluster 127.0.0.1:0 --data 127.0.0.1:0";
 
   /// The library code that needs these modules is never loaded: bean mapping in Config and Jackson,
-  /// and the code generators of Agrona and Aeron.
+  /// the code generators of Agrona and Aeron, Guava's annotations, and drawing in JTS.
   private static final List<String> UNUSED_MODULES = List.of("java.compiler", "java.desktop");
 
   @TempDir private static Path directory;
@@ -134,6 +134,28 @@ final class ArchiveMultiJvmTest {
     List<String> health = new ArrayList<>(array("HEALTHCHECK"));
     health.addFirst("FLOE_HEALTH_PORT=" + http.replaceFirst(".*:", ""));
     assertThat(archive.runAsUser(health.toArray(String[]::new)).ok().out()).contains("ready");
+    assertThat(node.terminate(Nodes.STOP_LIMIT)).isZero();
+  }
+
+  /// Parquet's libraries refer to modules that the runtime lacks.
+  @Test
+  void writesAndReadsATable() throws Exception {
+    Path work = archive.writableDirectory();
+    String lake = " --set floe.tables.url=" + archive.writableDirectory().toUri();
+    NodeProcess node = launch(archive.asUser(work, words("floe start " + FREE_PORTS + lake)));
+    String session =
+        """
+        set -e
+        floe topic create t -c floe.table=append "$1"
+        echo '{"a": 1}' | floe produce t "$1"
+        floe table flush t "$1"
+        floe table verify t "$1"
+        floe table status t --json "$1"
+        """;
+    String bootstrap = "--bootstrap=" + node.awaitReady(Nodes.READY_LIMIT).kafka();
+
+    assertThat(archive.runAsUser("bash", "-c", session, "bash", bootstrap).ok().out())
+        .contains("\"rows\":1,", "\"errorRows\":0,");
     assertThat(node.terminate(Nodes.STOP_LIMIT)).isZero();
   }
 

@@ -190,11 +190,19 @@ final class SchemaCommandsMultiJvmTest {
     Path classes = directory.resolve("classes.log");
     Map<String, String> logging =
         Map.of("FLOE_JAVA_OPTS", "-Xlog:class+load:file=" + classes + "::filecount=0");
-    nodes.launch(directory.resolve("data"), logging, "--http", http).awaitReady(Nodes.READY_LIMIT);
+    // A URL for tables loads nothing either, until a topic has one.
+    String lake = "floe.tables.url=" + Files.createDirectory(directory.resolve("lake")).toUri();
+    nodes
+        .launch(directory.resolve("data"), logging, "--http", http, "--set", lake)
+        .awaitReady(Nodes.READY_LIMIT);
     write("order.avsc", ORDER.formatted(""));
 
     shell("floe topic create t && echo x | floe produce t && floe schema list").ok();
     assertThat(HttpProbe.get(http + "/v1/topics/t/records?decode").body()).contains("decodedValue");
+    for (String path :
+        List.of("/v1/tables", "/v1/health", "/metrics", "/iceberg/v1/namespaces/floe/tables")) {
+      assertThat(HttpProbe.get(http + path).status()).as(path).isEqualTo(200);
+    }
     assertThat(loaded(classes)).isEmpty();
 
     shell("floe schema register t-value order.avsc").ok();
@@ -208,7 +216,10 @@ final class SchemaCommandsMultiJvmTest {
             "com.google.protobuf.",
             "com.squareup.",
             "kotlin.",
-            "com.networknt.")
+            "com.networknt.",
+            "org.apache.iceberg.",
+            "org.apache.parquet.",
+            "org.apache.hadoop.")
         .filter(library -> classes.contains("] " + library))
         .toList();
   }
