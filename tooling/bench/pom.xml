@@ -24,6 +24,7 @@
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-connectors-kafka_${scala.suffix}</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-api</artifactId><version>${kafka.version}</version></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_${scala.suffix}</artifactId></dependency>
   </dependencies>
   <build>

@@ -25,6 +25,7 @@ import io.floe.bench.node.ServerBenchmark;
 import io.floe.bench.node.SoakBenchmark;
 import io.floe.bench.node.StartBenchmark;
 import io.floe.bench.node.StreamBenchmark;
+import io.floe.bench.node.TableBenchmark;
 import io.floe.bench.node.TransactionBenchmark;
 import io.floe.bench.report.Machine;
 import io.floe.bench.report.Report;
@@ -92,6 +93,7 @@ public final class BenchMain implements Runnable {
             .addSubcommand(new Queues())
             .addSubcommand(new Schemas())
             .addSubcommand(new Mirror())
+            .addSubcommand(new Tables())
             .addSubcommand(new Compaction())
             .addSubcommand(new Failover())
             .addSubcommand(new Streams())
@@ -294,6 +296,24 @@ public final class BenchMain implements Runnable {
   static final class Mirror extends Subcommand {
     Mirror() {
       super("mirror", MirrorBenchmark::run);
+    }
+  }
+
+  @Command(
+      name = "tables",
+      mixinStandardHelpOptions = true,
+      description =
+          "Tables: CPU beside Iceberg's Connect sink, visibility, files, heap, and the cost to producers.")
+  static final class Tables extends Subcommand {
+    @Mixin TableBenchmark.Parts parts;
+
+    Tables() {
+      this(new TableBenchmark.Parts());
+    }
+
+    private Tables(TableBenchmark.Parts parts) {
+      super("tables", context -> TableBenchmark.run(context, parts));
+      this.parts = parts;
     }
   }
 
