@@ -14,6 +14,12 @@ public record CommandRun(int exitCode, String out, String err) {
   /// @param directory takes the files with the output
   public static CommandRun of(Path directory, String... arguments)
       throws IOException, InterruptedException {
+    return withInput("", directory, arguments);
+  }
+
+  /// As [#of], with this text as standard input.
+  public static CommandRun withInput(String input, Path directory, String... arguments)
+      throws IOException, InterruptedException {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -27,6 +33,8 @@ public record CommandRun(int exitCode, String out, String err) {
     Path err = Files.createTempFile(directory, "err", null);
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile());
+    builder.redirectInput(
+        Files.writeString(Files.createTempFile(directory, "in", null), input).toFile());
     builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
     Process process = builder.start();
     try {

@@ -17,6 +17,7 @@ import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
+import io.floe.api.log.SchemaValidation;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.mirror.MirrorMetadata;
 import io.floe.api.peer.PeerRpc;
@@ -62,6 +63,7 @@ final class NodeLog implements LogService, Log {
   private final Supplier<@Nullable LivenessView> livenessView;
   private final ProducerIds producerIds;
   private final NodeAdmin admin;
+  private final SchemaValidation schemaValidation;
   private final PeerRpc peers;
   private final Jobs jobs;
   private final Metrics metrics;
@@ -124,6 +126,7 @@ final class NodeLog implements LogService, Log {
             findings,
             refusals,
             tiering);
+    this.schemaValidation = SchemaValidation.load(this::metadata, admin.schemas(), jobs);
     this.transactions = createTransactions.apply(this);
   }
 
@@ -202,6 +205,11 @@ final class NodeLog implements LogService, Log {
   public CompletionStage<Long> nextProducerId(Caller caller) {
     producerIds.discardBelow(metadata.mirrors().producerIdMin());
     return producerIds.next();
+  }
+
+  @Override
+  public SchemaValidation schemaValidation() {
+    return schemaValidation;
   }
 
   @Override

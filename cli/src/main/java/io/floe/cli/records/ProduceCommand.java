@@ -331,6 +331,12 @@ public final class ProduceCommand implements Runnable {
   }
 
   private record Failure(long line, RemoteException cause) {
+    /// The valid records of a refused batch fail too, but without a reason.
+    boolean explains(Failure earlier) {
+      return RemoteProducer.isInvalidRecord(cause)
+          && !RemoteProducer.isInvalidRecord(earlier.cause);
+    }
+
     String describe() {
       return cause.getMessage() + " (line " + line + ")";
     }
@@ -353,14 +359,14 @@ public final class ProduceCommand implements Runnable {
       }
       failed.incrementAndGet();
       Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-      firstFailure.compareAndSet(
-          null,
+      firstFailure.accumulateAndGet(
           new Failure(
               line,
               cause instanceof RemoteException remote
                   ? remote
                   : new RemoteException(
-                      String.valueOf(cause), RemoteException.Kind.FAILED, failure)));
+                      String.valueOf(cause), RemoteException.Kind.FAILED, failure)),
+          (first, next) -> first == null || next.explains(first) ? next : first);
     }
   }
 }

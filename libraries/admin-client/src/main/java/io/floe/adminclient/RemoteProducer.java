@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.header.Header;
@@ -110,6 +111,11 @@ public final class RemoteProducer implements AutoCloseable {
           new RemoteException(action + ": " + e.getMessage(), Kind.INVALID, e));
     }
     return result;
+  }
+
+  /// Whether the node has refused this very record, and not only others of its batch.
+  public static boolean isInvalidRecord(RemoteException failure) {
+    return failure.getCause() instanceof InvalidRecordException;
   }
 
   /// A producer that may not write is first refused a producer id, which is a right on the cluster.

@@ -20,10 +20,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class DecoderFuzzTest {
   private static final int ROUNDS = Boolean.getBoolean("floe.test.full") ? 200_000 : 5_000;
   private static final long ALLOCATED_BYTES_MAX = 32 << 20;
-  private static final String VALUE =
-      "{'s':'text','list':[{'s':'','list':[],'map':{}}],'map':{'k':1.5}}";
+  static final String VALUE = "{'s':'text','list':[{'s':'','list':[],'map':{}}],'map':{'k':1.5}}";
 
-  private static ParsedSchema schema(SchemaFormat format) {
+  static ParsedSchema schema(SchemaFormat format) {
     return switch (format) {
       case AVRO ->
           avro(
@@ -63,7 +62,7 @@ final class DecoderFuzzTest {
   }
 
   /// Runs of 0xff make the huge lengths that random bytes seldom do.
-  private static byte[] damaged(byte[] valid, Random random) {
+  static byte[] damaged(byte[] valid, Random random) {
     byte[] record =
         Arrays.copyOf(
             valid, random.nextInt(4) == 0 ? 6 + random.nextInt(2 * valid.length) : valid.length);

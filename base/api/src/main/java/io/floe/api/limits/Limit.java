@@ -56,6 +56,9 @@ public enum Limit {
       topicSetting("message.timestamp.before.max.ms or message.timestamp.after.max.ms"),
       "correct the producer's clock"),
   DECOMPRESSED_BATCH_BYTES(fixed("the size of a decompressed batch"), "send smaller batches"),
+  VALIDATION_WORK(
+      fixed("the work of validating a batch"),
+      "simplify the schema, or set floe.schema.validation=id"),
   RECOMPRESSION_MEMORY(
       fixed("the memory for recompressed batches"), "produce with the topic's compression.type"),
 

@@ -178,7 +178,8 @@ public final class Admission {
     Limit limit =
         refused instanceof Invalid invalid ? limitOf(invalid, topic, listenerLimit) : null;
     if (limit != null) {
-      to.record(limit, "topic " + topic.name() + ": " + refused.message(), caller);
+      String cause = limit == Limit.VALIDATION_WORK ? ValueCheck.TOO_MUCH_WORK : refused.message();
+      to.record(limit, "topic " + topic.name() + ": " + cause, caller);
     }
   }
 
@@ -196,8 +197,9 @@ public final class Admission {
       return invalid.records().isEmpty() ? null : Limit.TIMESTAMP;
     }
     if (!invalid.records().isEmpty()) {
-      // The message may quote a value.
-      return null;
+      // Other messages may quote a value.
+      String last = invalid.records().get(invalid.records().size() - 1).message();
+      return last.equals(ValueCheck.TOO_MUCH_WORK) ? Limit.VALIDATION_WORK : null;
     }
     if (invalid.message().contains(Limit.DECOMPRESSED_RECORD_BYTES.key())) {
       return Limit.DECOMPRESSED_RECORD_BYTES;

@@ -172,6 +172,14 @@ final class AdmissionTest {
   }
 
   @Test
+  void refusesAValidatedTopicsBatchesWithoutTheSchemasModule() {
+    assertThat(admission.check(topic("floe.schema.validation=id"), batch(Compression.NONE, 1)))
+        .isInstanceOfSatisfying(
+            Admission.Invalid.class,
+            invalid -> assertThat(invalid.message()).contains("floe-schemas"));
+  }
+
+  @Test
   void limitsTheSizeBeforeAndAfterRecompression() {
     ByteBuffer zeros = ByteBuffer.allocate(5_000);
     ByteBuffer plain = oneValue(Compression.NONE, zeros);

@@ -6,6 +6,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: none.
 public interface ValueCheck extends AutoCloseable {
+  /// The problem of the record at which a batch has used up its budget.
+  String TOO_MUCH_WORK =
+      "validating the batch takes too much work; simplify the schema or the values";
+
   /// Why the current record's value, which is not null, is refused; or null. After it has refused a
   /// value, a check may skip the others.
   @Nullable String problem(RecordCursor record);

@@ -66,6 +66,17 @@ final class DeadLettersTest {
   }
 
   @Test
+  void lettersAreNotValidatedAgainstSchemas() {
+    try (QueueNode node = new QueueNode("", TOPIC, "dlq.t", COPY, "true")) {
+      createTopic(node, "floe.schema.validation", "full");
+      node.records.fillOne("a", "plain", List.of());
+      rejectAll(node, 1);
+      awaitFinished(node, 1);
+      assertThat(letters(node, "dlq.t")).singleElement().asString().startsWith("a=plain ");
+    }
+  }
+
+  @Test
   void aCopyKeepsItsHeadersAndOneThatIsTooLargeBecomesHeadersOnly() {
     try (QueueNode node =
         new QueueNode("", TOPIC, "dlq.t", COPY, "true", "share.delivery.count.limit", "2")) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
@@ -12,6 +13,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.ByteBuffer;
@@ -53,11 +55,36 @@ public final class JsonText {
 
   /// Errors: [InvalidValue].
   public static JsonNode parseValue(String text) {
+    return parseValue(text, MAPPER.getNodeFactory());
+  }
+
+  /// Errors: [InvalidValue].
+  public static JsonNode parseValue(String text, JsonNodeFactory nodes) {
     try {
       return checked(
-          MAPPER.reader().with(StreamReadFeature.STRICT_DUPLICATE_DETECTION).readTree(text));
+          MAPPER.reader(nodes).with(StreamReadFeature.STRICT_DUPLICATE_DETECTION).readTree(text));
     } catch (JsonProcessingException e) {
       throw new InvalidValue(describe(e));
+    } catch (NumberFormatException _) {
+      throw new InvalidValue("a number has an exponent beyond " + EXPONENT_MAX);
+    }
+  }
+
+  /// Counts the values of a text before it becomes a tree. Errors: [InvalidValue].
+  public static void requireAtMost(int valuesMax, String text) {
+    if (text.length() < 2L * valuesMax) {
+      return;
+    }
+    try (JsonParser in = MAPPER.createParser(text)) {
+      int count = 0;
+      for (JsonToken token = in.nextValue(); token != null; token = in.nextValue()) {
+        if (!token.isStructEnd() && ++count > valuesMax) {
+          throw new InvalidValue("it has more than " + valuesMax + " values");
+        }
+      }
+    } catch (IOException e) {
+      throw new InvalidValue(
+          e instanceof JsonProcessingException json ? describe(json) : Messages.of(e));
     }
   }
 

@@ -2,11 +2,11 @@ package io.floe.schemas.format;
 
 import java.util.function.BooleanSupplier;
 
-/// Lets a long comparison notice that nobody waits for its result any more.
+/// Lets a long comparison or validation notice that it must stop.
 ///
 /// Thread-safety: none.
 public final class Progress {
-  private static final int STEPS_PER_POLL = 1_024;
+  public static final int STEPS_PER_POLL = 1_024;
 
   private final BooleanSupplier isAbandoned;
   private int steps;

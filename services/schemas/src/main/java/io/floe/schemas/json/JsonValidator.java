@@ -33,14 +33,27 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: none.
 final class JsonValidator {
   private static final String PREFIX = "floe://place/";
+  private static final int ERRORS_MAX = 1 << 22;
   private static final Map<Draft, Schema> META_SCHEMAS = new ConcurrentHashMap<>();
 
   private final List<Place> places = new ArrayList<>();
   private final Map<Place, Integer> numbers = new HashMap<>();
   private final SchemaRegistry registry;
+  private final ExecutionConfig execution;
+  private final Map<Place, Schema> compiled = new HashMap<>();
   private Budget budget = new Budget(0);
 
   JsonValidator() {
+    this(config());
+  }
+
+  /// A validator that stops at a value's first error.
+  static JsonValidator failingFast() {
+    return new JsonValidator(ExecutionConfig.builder(config()).failFast(true).build());
+  }
+
+  private JsonValidator(ExecutionConfig execution) {
+    this.execution = execution;
     SchemaRegistryConfig config =
         SchemaRegistryConfig.builder()
             .preloadSchema(false)
@@ -70,7 +83,18 @@ final class JsonValidator {
     }
     budget = allowed;
     ExecutionContext counted =
-        new ExecutionContext(config()) {
+        new ExecutionContext(execution) {
+          @Override
+          public void addError(com.networknt.schema.Error error) {
+            // Only the first is reported, and a branch of anyOf can have one for each element.
+            // The others are repeats, which take little memory: keywords count their errors.
+            if (getErrors().size() >= ERRORS_MAX) {
+              throw new InvalidValue(
+                  "a branch of the schema finds more than " + ERRORS_MAX + " errors");
+            }
+            super.addError(getErrors().isEmpty() || isFailFast() ? error : getErrors().getFirst());
+          }
+
           @Override
           public void evaluationPathAddLast(String name) {
             budget.step(getEvaluationSchema().size());
@@ -78,7 +102,10 @@ final class JsonValidator {
           }
         };
     try {
-      return firstProblem(registry.getSchema(SchemaLocation.of(uriOf(schema))), counted, value);
+      Schema validator =
+          compiled.computeIfAbsent(
+              schema, _ -> registry.getSchema(SchemaLocation.of(uriOf(schema))));
+      return firstProblem(validator, counted, value);
     } catch (RuntimeException e) {
       throw new InvalidValue(Messages.of(e));
     }

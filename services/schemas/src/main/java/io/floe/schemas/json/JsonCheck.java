@@ -1,0 +1,74 @@
+package io.floe.schemas.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.floe.schemas.format.InvalidValue;
+import io.floe.schemas.format.JsonText;
+import io.floe.schemas.format.PayloadCheck;
+import io.floe.schemas.format.Progress;
+import java.util.Iterator;
+
+/// Validates a JSON value. The validator needs it as a tree, so its size is limited.
+public final class JsonCheck implements PayloadCheck {
+  private static final int BYTES_MAX = 16 << 20;
+
+  /// As many as a batch of Kafka's default size can hold without compression.
+  private static final int VALUES_MAX = 1 << 19;
+
+  private final Place root;
+  private final JsonValidator validator = JsonValidator.failingFast();
+  private final JsonNodeFactory nodes = new CountedArrays();
+  private Progress current = new Progress(() -> false);
+
+  /// Kept for a whole batch, with the patterns that it has compiled.
+  private Budget budget = new Budget(0);
+
+  public JsonCheck(JsonSchemaBody body) {
+    this.root = body.root();
+  }
+
+  @Override
+  public void check(byte[] payload, Progress progress) {
+    if (!progress.equals(current)) {
+      current = progress;
+      budget = new Budget(Long.MAX_VALUE, progress);
+    }
+    if (payload.length > BYTES_MAX) {
+      throw new InvalidValue("it has more than " + BYTES_MAX + " bytes of JSON");
+    }
+    String text = JsonText.utf8(payload);
+    JsonText.requireAtMost(VALUES_MAX, text);
+    String problem = validator.problem(root, JsonText.parseValue(text, nodes), budget);
+    if (problem != null) {
+      throw new InvalidValue(problem);
+    }
+  }
+
+  /// Counts each element that the validator iterates over. `uniqueItems` would be a single step,
+  /// though it takes quadratic time for elements with equal hash codes.
+  @SuppressWarnings({"serial", "unchecked"}) // ArrayNode narrows deepCopy.
+  private final class CountedArrays extends JsonNodeFactory {
+    @Override
+    public ArrayNode arrayNode() {
+      return new ArrayNode(this) {
+        @Override
+        public Iterator<JsonNode> elements() {
+          Iterator<JsonNode> all = super.elements();
+          return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+              return all.hasNext();
+            }
+
+            @Override
+            public JsonNode next() {
+              current.step();
+              return all.next();
+            }
+          };
+        }
+      };
+    }
+  }
+}
