@@ -41,7 +41,7 @@ final class JsonSample {
   private JsonSample() {}
 
   static JsonSample read(ClusterConnection cluster, String topic, int count) {
-    List<PartitionDescription> partitions = cluster.topics().describe(topic).partitions();
+    List<PartitionDescription> partitions = cluster.topics().partitions(topic);
     ConsumeOptions all = ConsumeOptions.earliest(topic).withUntilEnd(true);
     JsonSample sample = new JsonSample();
     boolean isSmall = partitions.stream().mapToLong(sample::unread).sum() <= count;

@@ -134,6 +134,30 @@ public final class TopicAdmin {
   public TopicDescription describe(String name) {
     String action = "describe topic " + name;
     org.apache.kafka.clients.admin.TopicDescription topic = lookUp(action, name);
+    List<TopicDescription.PartitionDescription> partitions = partitions(action, topic);
+    Config configs = configs(name);
+    return new TopicDescription(
+        toUuid(topic.topicId()),
+        name,
+        partitions,
+        configsSet(configs),
+        retentionDefaults(configs),
+        replicationFactor(configs),
+        damagedSegments(configs),
+        quorumShortfall(name, configs),
+        whyNotCompacted(action, topic.isInternal(), configs),
+        inherited(configs));
+  }
+
+  /// The partitions of [#describe], without the need for DESCRIBE_CONFIGS.
+  public List<TopicDescription.PartitionDescription> partitions(String name) {
+    String action = "describe topic " + name;
+    return partitions(action, lookUp(action, name));
+  }
+
+  private List<TopicDescription.PartitionDescription> partitions(
+      String action, org.apache.kafka.clients.admin.TopicDescription topic) {
+    String name = topic.name();
     Set<TopicPartition> written = new HashSet<>();
     for (TopicPartitionInfo partition : topic.partitions()) {
       if (partition.leader() != null) {
@@ -162,18 +186,7 @@ public final class TopicAdmin {
               end == null ? -1 : end.offset(),
               preferred.get(partition.partition())));
     }
-    Config configs = configs(name);
-    return new TopicDescription(
-        toUuid(topic.topicId()),
-        name,
-        partitions,
-        configsSet(configs),
-        retentionDefaults(configs),
-        replicationFactor(configs),
-        damagedSegments(configs),
-        quorumShortfall(name, configs),
-        whyNotCompacted(action, topic.isInternal(), configs),
-        inherited(configs));
+    return partitions;
   }
 
   private @Nullable String whyNotCompacted(String action, boolean isInternal, Config configs) {

@@ -35,6 +35,9 @@ import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.security.AccessDeniedException;
 import io.floe.api.share.QueueStatus;
+import io.floe.api.table.TableException;
+import io.floe.api.table.TableStatus;
+import io.floe.api.table.Tables;
 import io.floe.api.transaction.Transactions;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -121,6 +124,31 @@ class GuardFiltersTest {
             node.secured.groups().committed(ALICE, OffsetQuery.all("billing")))
         .map(stage -> get(stage).toString())
         .toList();
+  }
+
+  @Test
+  void listsOnlyTheTablesOfVisibleTopics() {
+    start("enforce");
+    node.allowOnly(DESCRIBE, TOPIC);
+    assertThat(get(node.secured.tables().list(ALICE)))
+        .map(TableStatus::name)
+        .containsExactly("orders");
+  }
+
+  @Test
+  void auditsATablesAcceptedLossAndRefusedDropButNoDryRun() {
+    start("enforce");
+    Tables tables = node.secured.tables();
+    get(tables.drop(RecordingNode.ROOT, "orders", false, true));
+    get(tables.resume(RecordingNode.ROOT, "orders", true, true));
+    get(tables.resume(RecordingNode.ROOT, "orders", true, false));
+    node.results.put("Tables.drop", new TableException(TableException.Reason.CONFLICT, "it is on"));
+    assertThat(tables.drop(RecordingNode.ROOT, "orders", false, false)).isCompletedExceptionally();
+
+    assertThat(node.audit(AuditLog.CHANGES_FILE))
+        .map(
+            event -> event.get("resource") + " " + event.get("outcome") + " " + event.get("detail"))
+        .containsExactly("orders succeeded accept-loss=true", "orders failed CONFLICT");
   }
 
   @Test

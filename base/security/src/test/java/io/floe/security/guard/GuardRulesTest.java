@@ -48,6 +48,7 @@ import io.floe.api.metrics.Metric;
 import io.floe.api.mirror.Mirrors;
 import io.floe.api.security.AccessDeniedException;
 import io.floe.api.share.ShareSession;
+import io.floe.api.table.Tables;
 import io.floe.api.transaction.TransactionalWrite;
 import io.floe.api.transaction.Transactions;
 import io.floe.model.SegmentId;
@@ -122,6 +123,7 @@ class GuardRulesTest {
           TieringAdmin.class,
           SchemaAdmin.class,
           Mirrors.class,
+          Tables.class,
           Log.class,
           PartitionLog.class,
           Groups.class,
@@ -132,7 +134,7 @@ class GuardRulesTest {
 
   /// These leave out what the caller may not see; [GuardFiltersTest] has their tests.
   private static final Set<String> FILTERED =
-      Set.of("Admin.replicas", "GroupAdmin.list", "Transactions.list");
+      Set.of("Admin.replicas", "GroupAdmin.list", "Transactions.list", "Tables.list");
 
   /// These deny without an error or an audit event; [GuardedShareGroupsTest] has their tests.
   private static final Set<String> SILENT = Set.of("ShareSession.await", "ShareSession.holdsUp");
@@ -153,7 +155,8 @@ class GuardRulesTest {
           "SchemaAdmin", "latest",
           "TieringAdmin", "isConfigured",
           "Log",
-              "nodeId metadata onMetadataChange awaitMetadata isLive leader nativeAddress refusals",
+              "nodeId metadata onMetadataChange awaitMetadata isLive leader nativeAddress refusals"
+                  + " schemaValidation",
           "PartitionLog",
               "id epoch logStartOffset highWatermark logEndOffset confirmLeadership holders"
                   + " readableBytes awaitBeyond endOf keptEnd countInvalid countDelivered"
@@ -340,6 +343,25 @@ class GuardRulesTest {
               .superUser(),
           report("Mirrors.list", a -> a.node.mirrors().list(a.me)),
           report("Mirrors.status", a -> a.node.mirrors().status(a.me, "old")),
+          new Rule("Tables.status", a -> a.node.tables().status(a.me, "orders"))
+              .needs(DESCRIBE, TOPIC),
+          new Rule("Tables.load", a -> a.node.tables().load(a.me, "orders")).needs(READ, TOPIC),
+          new Rule("Tables.flush", a -> a.node.tables().flush(a.me, "orders"))
+              .needs(ALTER, TOPIC)
+              .audits("flush-table"),
+          new Rule(
+                  "Tables.startVerification",
+                  a -> a.node.tables().startVerification(a.me, "orders"))
+              .needs(READ, TOPIC)
+              .audits("verify-table"),
+          new Rule("Tables.verification", a -> a.node.tables().verification(a.me, "orders", 1))
+              .needs(READ, TOPIC),
+          new Rule("Tables.resume", a -> a.node.tables().resume(a.me, "orders", true, false))
+              .needs(ALTER, CLUSTER)
+              .audits("resume-table"),
+          new Rule("Tables.drop", a -> a.node.tables().drop(a.me, "orders", true, false))
+              .needs(ALTER, CLUSTER)
+              .audits("drop-table"),
           report("Admin.cluster", a -> a.admin().cluster(a.me)),
           report("Admin.health", a -> a.admin().health(a.me)),
           report("Admin.upgradeStatus", a -> a.admin().upgradeStatus(a.me)),
@@ -709,6 +731,8 @@ class GuardRulesTest {
             "security",
             "mirrors",
             "mirrorMetadata",
+            "tables",
+            "tableMetadata",
             // The Kafka listener authorizes logger requests, like other requests for broker
             // configs.
             "loggers",

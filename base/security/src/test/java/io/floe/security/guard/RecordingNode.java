@@ -34,6 +34,9 @@ import io.floe.api.security.Security;
 import io.floe.api.share.AcquiredRecords;
 import io.floe.api.share.Backlog;
 import io.floe.api.share.ShareSession;
+import io.floe.api.table.TableStatus;
+import io.floe.api.table.TableVerification;
+import io.floe.api.table.Tables;
 import io.floe.api.transaction.Transactions;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -51,6 +54,7 @@ import io.floe.model.metadata.WriterId;
 import io.floe.model.security.Acl;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.Resource;
+import io.floe.model.table.TableMode;
 import io.floe.security.AuditFiles;
 import io.floe.security.SecuredNode;
 import java.lang.reflect.Array;
@@ -162,6 +166,17 @@ final class RecordingNode implements LogService, AutoCloseable {
     results.put(
         "Mirrors.startVerification",
         new MirrorVerification("1-1", MirrorVerification.RUNNING, 0, 0, 0, null));
+    secured.provideTables(recording(Tables.class));
+    results.put("Tables.list", List.of(table("orders"), table("secret")));
+    results.put("Tables.flush", table("orders"));
+    results.put(
+        "Tables.startVerification",
+        new TableVerification("orders", 1, TableVerification.State.RUNNING, 0, List.of()));
+  }
+
+  private static TableStatus table(String name) {
+    return new TableStatus(
+        name, TableMode.APPEND, "", "", TableStatus.State.OFF, null, null, 0, null, List.of());
   }
 
   private static TopicRecord topic(String name, int number) {
