@@ -1,0 +1,270 @@
+package io.floe.tables.work;
+
+import io.floe.model.PartitionId;
+import io.floe.model.batch.RecordCursor;
+import io.floe.model.metadata.OffsetGaps;
+import io.floe.model.metadata.TopicRecord;
+import io.floe.model.table.TableRecord;
+import io.floe.tables.files.LiveFile;
+import io.floe.tables.host.CommittedRecords;
+import io.floe.tables.host.TableFailures;
+import io.floe.tables.host.TableHost;
+import io.floe.tables.rows.Columns;
+import io.floe.tables.rows.Row;
+import io.floe.tables.rows.RowConverter;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.StructLike;
+import org.jspecify.annotations.Nullable;
+
+/// Compares the current snapshot with the records that the log still has.
+///
+/// Each record that should have a row adds a hash of its offset, timestamp and key to the sum of
+/// its range of offsets, and each row subtracts one. Values are not compared, because a record's
+/// columns depend on the schemas at the time of its conversion. A keyed table takes a pass for each
+/// share of its keys that fits in memory.
+public final class Verification {
+  private static final int RANGES = 256;
+  private static final int PROBLEMS_MAX = 20;
+
+  /// A record or row, without its key.
+  ///
+  /// @param micros null without a timestamp
+  private record Entry(int partition, long offset, @Nullable Long micros, boolean isDeletion) {}
+
+  private final TableVersion table;
+  private final TopicRecord topic;
+  private final LongConsumer onRecords;
+  private final RowConverter converter;
+  private final int timestampColumn;
+  private final long[] starts;
+  private final long[] ends;
+  private final long[] sums;
+  private final long[] counts;
+  private final Map<RowKey, Entry> latest = new HashMap<>();
+  private final Set<String> problems = new LinkedHashSet<>();
+  private long keyBytes;
+  private long records;
+  private boolean hasSkipped;
+
+  private Verification(TableVersion table, LongConsumer onRecords) {
+    this.table = table;
+    this.onRecords = onRecords;
+    topic = table.context.topic(table.record);
+    converter = table.context.converter(table.record, table.base);
+    timestampColumn =
+        table.base.schema().columns().indexOf(table.base.schema().findField(Columns.TIMESTAMP));
+    ends = table.checkpoint.offsets(topic.partitions().size());
+    // An append table keeps the records that compaction removes.
+    starts =
+        topic.partitions().stream()
+            .mapToLong(
+                each ->
+                    Math.max(
+                        each.logStartOffset(), isKeyed() ? 0 : each.compaction().cleanOffset()))
+            .toArray();
+    sums = new long[starts.length * RANGES];
+    counts = new long[sums.length];
+  }
+
+  /// Returns the first differences.
+  ///
+  /// @param onRecords gets the number of records that were compared so far
+  public static List<String> run(TableContext context, String name, LongConsumer onRecords) {
+    TableRecord record = context.table(name);
+    if (record.metadataLocation().isEmpty()) {
+      throw TableFailures.unavailable("the table has no commit yet");
+    }
+    try (TableVersion table = TableVersion.load(context, record)) {
+      return new Verification(table, onRecords).run();
+    }
+  }
+
+  private List<String> run() {
+    List<LiveFile> files = table.files();
+    if (files.stream().anyMatch(LiveFile::hasForeignDeletes)) {
+      throw TableFailures.unavailable(
+          "another engine has deleted rows in a way that Floe does not read");
+    }
+    int shares = 1;
+    while (!compare(files, shares)) {
+      shares =
+          Math.toIntExact(
+              Math.max(
+                  2L * shares,
+                  2 * table.committed().contents().rows() / table.context.limits().keys()));
+    }
+    for (int i = 0; i < sums.length; i++) {
+      if (sums[i] != 0 || counts[i] != 0) {
+        int partition = i / RANGES;
+        long from = starts[partition] + (i % RANGES) * width(partition);
+        report(
+            "offsets %s to %s of partition %s: %s"
+                .formatted(
+                    from,
+                    Math.min(ends[partition], from + width(partition)) - 1,
+                    partition,
+                    counts[i] == 0
+                        ? "the rows differ from the records"
+                        : (counts[i] > 0 ? "rows missing: " : "rows in excess: ")
+                            + Math.abs(counts[i])));
+      }
+    }
+    if (!problems.isEmpty()
+        && (hasSkipped || compactions(topic) != compactions(table.context.topic(table.record)))) {
+      throw TableFailures.unavailable(
+          "records were deleted, damaged or compacted during the comparison; run it again");
+    }
+    return List.copyOf(problems);
+  }
+
+  /// Returns false if a share has too many keys.
+  private boolean compare(List<LiveFile> files, int shares) {
+    Arrays.fill(sums, 0);
+    Arrays.fill(counts, 0);
+    records = 0;
+    Schema columns =
+        table.parquet.columns(Columns.PARTITION, Columns.OFFSET, Columns.TIMESTAMP, Columns.KEY);
+    for (int i = 0; i < shares; i++) {
+      int share = i;
+      IntPredicate isInShare = hash -> Math.floorMod(hash, shares) == share;
+      latest.clear();
+      keyBytes = 0;
+      for (int partition = 0; partition < starts.length; partition++) {
+        readLog(partition, isInShare);
+      }
+      if (isFull()) {
+        return false;
+      }
+      latest.forEach((key, entry) -> count(entry, key, entry.isDeletion() ? 0 : 1));
+      files.forEach(file -> table.parquet.scanLive(file, columns, row -> onRow(row, isInShare)));
+    }
+    return true;
+  }
+
+  private void readLog(int partition, IntPredicate isInShare) {
+    CommittedRecords log = new CommittedRecords(table.context.host());
+    long offset = starts[partition];
+    while (offset < ends[partition] && !isFull()) {
+      CommittedRecords.Reached reached =
+          log.read(
+              new PartitionId(topic.id(), partition),
+              offset,
+              ends[partition],
+              record -> {
+                onRecord(partition, record, isInShare);
+                return !isFull();
+              });
+      offset = reached.nextOffset();
+      if (reached.obstacle() instanceof TableHost.Lost lost) {
+        hasSkipped = true;
+        offset = lost.nextOffset();
+      } else if (reached.obstacle() instanceof TableHost.Unavailable(String reason)) {
+        throw TableFailures.unavailable("partition " + partition + " cannot be read: " + reason);
+      }
+      onRecords.accept(records);
+    }
+  }
+
+  private void onRecord(int partition, RecordCursor record, IntPredicate isInShare) {
+    RowKey key = key(partition, record.key());
+    if (!isInShare.test(Objects.hashCode(key))) {
+      return;
+    }
+    records++;
+    Row row = converter.convert(partition, record);
+    boolean isDeletion = row.kind() == Row.Kind.DELETE;
+    Entry entry =
+        new Entry(
+            partition,
+            record.offset(),
+            isDeletion ? null : row.values().get(timestampColumn, Long.class),
+            isDeletion);
+    if (key == null || !isKeyed()) {
+      count(entry, key, 1);
+    } else if (latest.put(key, entry) == null) {
+      keyBytes += record.keySize();
+    }
+  }
+
+  private void onRow(StructLike row, IntPredicate isInShare) {
+    int partition = row.get(0, Integer.class);
+    long offset = row.get(1, Long.class);
+    RowKey key = key(partition, row.get(3, ByteBuffer.class));
+    if (partition < 0 || partition >= ends.length || offset >= ends[partition]) {
+      report("offset " + offset + " of partition " + partition + " is beyond the table's offsets");
+    } else if (partition < starts.length && isInShare.test(Objects.hashCode(key))) {
+      Entry last = latest.get(key);
+      if (offset >= starts[partition]
+          && OffsetGaps.of(topic.partition(partition)).count(offset, offset + 1) > 0) {
+        count(new Entry(partition, offset, row.get(2, Long.class), false), key, -1);
+      } else if (last != null && last.offset() > offset) {
+        report(
+            "offset "
+                + offset
+                + " of partition "
+                + partition
+                + " has a row although its key has a later record");
+      } else if (last != null && !last.isDeletion()) {
+        count(last, key, -1); // A restore has lost the record that superseded it.
+      }
+    }
+  }
+
+  private void count(Entry entry, @Nullable RowKey key, int sign) {
+    Long micros = entry.micros();
+    if (micros == null
+        || TimeUnit.MICROSECONDS.toDays(micros) >= table.checkpoint.retainedFromDay()) {
+      int partition = entry.partition();
+      int range =
+          partition * RANGES + (int) ((entry.offset() - starts[partition]) / width(partition));
+      sums[range] +=
+          sign
+              * mix(
+                  mix(mix(entry.offset()) + (micros == null ? -1 : micros))
+                      + Objects.hashCode(key));
+      counts[range] += sign;
+    }
+  }
+
+  private static long mix(long value) {
+    return new SplittableRandom(value).nextLong();
+  }
+
+  private static @Nullable RowKey key(int partition, @Nullable ByteBuffer bytes) {
+    return bytes == null ? null : new RowKey(partition, bytes);
+  }
+
+  private static long compactions(TopicRecord topic) {
+    return topic.partitions().stream().mapToLong(each -> each.compaction().generation()).sum();
+  }
+
+  private long width(int partition) {
+    return (ends[partition] - starts[partition]) / RANGES + 1;
+  }
+
+  private boolean isKeyed() {
+    return table.record.mode().isKeyed();
+  }
+
+  private boolean isFull() {
+    return latest.size() > (keyBytes > RowKey.HELD_BYTES_MAX ? 1 : table.context.limits().keys());
+  }
+
+  private void report(String problem) {
+    if (problems.size() < PROBLEMS_MAX) {
+      problems.add(problem);
+    }
+  }
+}
