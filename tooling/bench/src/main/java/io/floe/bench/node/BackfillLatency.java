@@ -57,7 +57,7 @@ final class BackfillLatency {
     run.compare(WORKLOAD, P99, WITH, WITHOUT, Direction.AT_MOST, 1.3);
   }
 
-  private void during(RoundLog results) throws InterruptedException {
+  private void during(RoundLog results) throws IOException, InterruptedException {
     backlog.set(Map.of("floe.table", "append"));
     backlog.flush();
     long began = System.nanoTime();
@@ -71,7 +71,7 @@ final class BackfillLatency {
   }
 
   /// Polls as [#during] does.
-  private void without(RoundLog results) throws InterruptedException {
+  private void without(RoundLog results) throws IOException, InterruptedException {
     long end = System.nanoTime() + backfillNanos;
     latencies.reset();
     TableTopic.await(

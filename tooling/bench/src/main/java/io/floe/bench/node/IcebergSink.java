@@ -7,7 +7,6 @@ import io.floe.bench.BenchException;
 import io.floe.bench.tables.OrderConverter;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -114,19 +113,15 @@ final class IcebergSink implements AutoCloseable {
   }
 
   /// The rows that it has committed.
-  long rows() {
-    try {
-      if (!worker.isAlive()
-          || Files.readString(directory.resolve("output.log")).contains("ERROR WorkerTask")) {
-        throw new BenchException("Iceberg's sink has failed:" + worker.tail());
-      }
-      while (Files.exists(metadata(version + 1))) {
-        rows = TableTopic.rowsOf(JSON.readTree(metadata(++version).toFile()));
-      }
-      return rows;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  long rows() throws IOException {
+    if (!worker.isAlive()
+        || Files.readString(directory.resolve("output.log")).contains("ERROR WorkerTask")) {
+      throw new BenchException("Iceberg's sink has failed:" + worker.tail());
     }
+    while (Files.exists(metadata(version + 1))) {
+      rows = TableTopic.rowsOf(JSON.readTree(metadata(++version).toFile()));
+    }
+    return rows;
   }
 
   private Path metadata(int number) {

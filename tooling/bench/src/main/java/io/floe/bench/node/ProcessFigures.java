@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 record ProcessFigures(double rssMiB, double heapMiB, double idleCpuPercent) {
   private static final Pattern RSS = Pattern.compile("VmRSS:\\s+(\\d+) kB");
   private static final Pattern HEAP_USED = Pattern.compile("used (\\d+)K");
+  private static final Pattern LIVE_BYTES = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
   private static final int JCMD_SECONDS = 20;
 
   static ProcessFigures of(long pid, Duration window) throws IOException, InterruptedException {
@@ -43,6 +44,12 @@ record ProcessFigures(double rssMiB, double heapMiB, double idleCpuPercent) {
   static double heapMiB(long pid) throws IOException, InterruptedException {
     jcmd(pid, "GC.run");
     return first(HEAP_USED, jcmd(pid, "GC.heap_info")) / 1024;
+  }
+
+  /// The reachable objects. They are counted in the pause of a full collection, so the process may
+  /// be busy.
+  static double liveMiB(long pid) throws IOException, InterruptedException {
+    return first(LIVE_BYTES, jcmd(pid, "GC.class_histogram")) / (1 << 20);
   }
 
   private static double first(Pattern pattern, String text) {

@@ -82,7 +82,8 @@ public final class TableBenchmark {
         run.limits());
   }
 
-  private static void countFiles(TableRun run, FloeServer node) throws InterruptedException {
+  private static void countFiles(TableRun run, FloeServer node)
+      throws IOException, InterruptedException {
     int commits = run.size(1_000);
     String workload = commits + " commits of 10 rows";
     run.context().progress().step(workload);

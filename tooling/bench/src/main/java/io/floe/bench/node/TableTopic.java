@@ -8,11 +8,11 @@ import io.floe.bench.BenchException;
 import io.floe.bench.tables.OrderFormat;
 import io.floe.cli.http.ApiClient;
 import io.floe.http.v1.admin.TableView;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -25,6 +25,11 @@ import org.jspecify.annotations.Nullable;
 final class TableTopic implements AutoCloseable {
   private static final int PARTITIONS = 4;
   private static final Duration LIMIT = Duration.ofMinutes(5);
+
+  @FunctionalInterface
+  interface Condition {
+    boolean holds() throws IOException, InterruptedException;
+  }
 
   private final String name;
   private final ApiClient api;
@@ -145,7 +150,7 @@ final class TableTopic implements AutoCloseable {
   }
 
   /// Returns when the table's files are deleted.
-  void dropTable() throws InterruptedException {
+  void dropTable() throws IOException, InterruptedException {
     set(Map.of("floe.table", "off"));
     var _ = api.send("DELETE", "/v1/tables/" + name, null);
     await("the drop of " + name, 50, () -> status() == null);
@@ -155,9 +160,9 @@ final class TableTopic implements AutoCloseable {
     connection.topics().delete(name);
   }
 
-  static void await(String what, int pollMillis, BooleanSupplier isDone)
-      throws InterruptedException {
-    for (long began = System.nanoTime(); !isDone.getAsBoolean(); Thread.sleep(pollMillis)) {
+  static void await(String what, int pollMillis, Condition isDone)
+      throws IOException, InterruptedException {
+    for (long began = System.nanoTime(); !isDone.holds(); Thread.sleep(pollMillis)) {
       if (System.nanoTime() - began > LIMIT.toNanos()) {
         throw new BenchException(what + " took more than " + LIMIT.toMinutes() + " minutes");
       }

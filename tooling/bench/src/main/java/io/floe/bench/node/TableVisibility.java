@@ -97,7 +97,8 @@ final class TableVisibility {
     return System.nanoTime();
   }
 
-  private double secondsUntilVisible(ApiClient api, long sinceNanos) throws InterruptedException {
+  private double secondsUntilVisible(ApiClient api, long sinceNanos)
+      throws IOException, InterruptedException {
     TableTopic.await("a commit", POLL_MILLIS, () -> isVisible(api));
     return (System.nanoTime() - sinceNanos) / 1e9;
   }
