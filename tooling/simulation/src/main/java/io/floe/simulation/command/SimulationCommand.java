@@ -13,6 +13,7 @@ import io.floe.simulation.raft.RaftFault;
 import io.floe.simulation.raft.RaftSimulation;
 import io.floe.simulation.share.ShareBug;
 import io.floe.simulation.share.ShareSimulation;
+import io.floe.simulation.tables.TableSimulation;
 import io.floe.simulation.transaction.TransactionBug;
 import io.floe.simulation.transaction.TransactionCase;
 import java.io.IOException;
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// run on all processors, and the first of them that broke a promise is the one told of. `--raft`
 /// runs the metadata group, and `--cluster`, the default, the data plane of a whole cluster.
 /// `--scale` is [ScaleCommand], `--tiering` is [TieringSeeds], `--share` runs a [ShareSimulation],
-/// and `--mirror` a [MirrorSimulation].
+/// `--mirror` a [MirrorSimulation], and `--tables` a [TableSimulation].
 ///
 /// Options: `--steps N` (default 3000; 12000 with `--compaction`) before the calm, `--bug NAME`
 /// (see [RaftBug], [ClusterBug], [TransactionBug]), `--trace FILE` (of `--raft --seed N`: what the
@@ -54,6 +55,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimulationCommand {
   private static final String SHARE_OPTIONS = "--share (--seed N | --seeds A..B) [--bug NAME]";
   private static final String MIRROR_OPTIONS = "--mirror (--seed N | --seeds A..B) [--bug NAME]";
+  private static final String TABLE_OPTIONS = "--tables (--seed N | --seeds A..B)";
   private static final String USAGE =
       "usage: [--raft | --cluster] --seed N | --seeds A..B [--steps N] [--bug NAME]"
           + " [--trace FILE] [--quiet]"
@@ -68,7 +70,14 @@ public final class SimulationCommand {
           + "\n       "
           + SHARE_OPTIONS
           + "\n       "
-          + MIRROR_OPTIONS;
+          + MIRROR_OPTIONS
+          + "\n       "
+          + TABLE_OPTIONS;
+
+  /// The bugs of tables are patches of the code, not switches.
+  private enum NoBug {
+    NONE
+  }
 
   /// So many seeds must have gone through everything.
   private static final int SEEDS_OF_A_SET = 100;
@@ -119,6 +128,14 @@ public final class SimulationCommand {
     if (Arrays.asList(args).contains("--mirror")) {
       return SeedRange.run(
           without("--mirror", args), MIRROR_OPTIONS, MirrorBug.NONE, MirrorSimulation::run, out);
+    }
+    if (Arrays.asList(args).contains("--tables")) {
+      return SeedRange.run(
+          without("--tables", args),
+          TABLE_OPTIONS,
+          NoBug.NONE,
+          (seed, _, story) -> TableSimulation.run(seed, story),
+          out);
     }
     SimulationCommand command = new SimulationCommand(out);
     try {

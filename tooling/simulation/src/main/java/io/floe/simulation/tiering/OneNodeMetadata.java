@@ -9,7 +9,11 @@ import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.TieringCommand;
 import io.floe.consensus.raft.core.Membership;
+import io.floe.consensus.recovery.Inventory;
 import io.floe.consensus.recovery.MetadataCopy;
+import io.floe.consensus.recovery.RecoveryInput;
+import io.floe.consensus.recovery.RecoveryPlanner;
+import io.floe.consensus.recovery.RecoveryRefused;
 import io.floe.consensus.tiering.TieringException;
 import io.floe.consensus.tiering.TieringHost;
 import io.floe.consensus.tiering.TieringRules;
@@ -22,6 +26,7 @@ import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +38,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The metadata of a cluster with one node, whose commands take effect at once.
-final class OneNodeMetadata implements TieringHost {
-  static final NodeRecord NODE =
+public final class OneNodeMetadata implements TieringHost {
+  public static final NodeRecord NODE =
       new NodeRecord(
           new NodeId(1),
           new StoreIncarnation(1),
@@ -44,7 +49,7 @@ final class OneNodeMetadata implements TieringHost {
           null);
 
   /// Sees each step.
-  interface Observer {
+  public interface Observer {
     void applied(MetadataState before, List<MetadataEvent> events, MetadataState after);
   }
 
@@ -66,21 +71,47 @@ final class OneNodeMetadata implements TieringHost {
     require(new MetadataCommand.RegisterNode(NODE));
   }
 
-  void observe(Observer wanted) {
+  public OneNodeMetadata(long seed) {
+    this(seed, () -> 0, TieringBug.NONE);
+  }
+
+  /// Another cluster, which a restore has made from a backup and an empty store.
+  public OneNodeMetadata restored(MetadataCopy backup, String reason) {
+    OneNodeMetadata other = new OneNodeMetadata(random());
+    var empty =
+        new Inventory(
+            new ReplicaId(NODE.id(), new StoreIncarnation(2)),
+            null,
+            null,
+            true,
+            List.of(),
+            List.of());
+    try {
+      other.state =
+          RecoveryPlanner.plan(new RecoveryInput(List.of(empty), backup, reason, random()))
+              .metadata()
+              .state();
+    } catch (RecoveryRefused e) {
+      throw new IllegalStateException(e);
+    }
+    return other;
+  }
+
+  public void observe(Observer wanted) {
     observer = wanted;
   }
 
-  TopicId create(String name, int partitions, Map<String, String> configs) {
+  public TopicId create(String name, int partitions, Map<String, String> configs) {
     TopicId id = new TopicId(new UUID(random(), random()));
     require(new MetadataCommand.CreateTopic(id, name, partitions, 1, new TreeMap<>(configs)));
     return id;
   }
 
-  PartitionRecord partition(PartitionId id) {
+  public PartitionRecord partition(PartitionId id) {
     return Objects.requireNonNull(state.partition(id));
   }
 
-  void roll(PartitionId id, long endOffset) {
+  public void roll(PartitionId id, long endOffset) {
     SegmentRecord last = partition(id).last();
     require(
         new MetadataCommand.SealAndOpen(
@@ -99,7 +130,7 @@ final class OneNodeMetadata implements TieringHost {
                     1))));
   }
 
-  void require(MetadataCommand command) {
+  public void require(MetadataCommand command) {
     String refusal = apply(command);
     if (refusal != null) {
       throw new BrokenInvariant("the command is valid", refusal);
@@ -107,7 +138,7 @@ final class OneNodeMetadata implements TieringHost {
   }
 
   /// Returns the refusal, or null.
-  @Nullable String apply(MetadataCommand command) {
+  public @Nullable String apply(MetadataCommand command) {
     MetadataCommand received = CommandCodec.decode(CommandCodec.encode(command));
     return switch (MetadataMachine.decide(state, received, rules)) {
       case Decision.Refused refused -> refused.refusal().message();

@@ -7,12 +7,16 @@ import io.floe.consensus.tiering.TieringException;
 import io.floe.consensus.tiering.TieringHost;
 import io.floe.consensus.tiering.Workers;
 import io.floe.model.metadata.MetadataState;
+import io.floe.simulation.Processes;
 import java.util.List;
 import java.util.Map;
 
 /// The bucket and the metadata as a process reaches them: each request takes time and may fail.
 record RemoteCalls(
-    Processes processes, MemoryBucket bucket, OneNodeMetadata log, TieringChecks checks)
+    Processes<TieringException> processes,
+    MemoryBucket bucket,
+    OneNodeMetadata log,
+    TieringChecks checks)
     implements Bucket, TieringHost, Workers {
   @Override
   public void put(String key, byte[] bytes) throws TieringException {

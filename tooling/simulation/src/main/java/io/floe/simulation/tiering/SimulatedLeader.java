@@ -22,6 +22,7 @@ import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.table.TableState;
+import io.floe.simulation.Processes;
 import io.floe.simulation.World;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -37,13 +38,14 @@ final class SimulatedLeader implements PartitionLeaders {
   final Map<PartitionId, PartitionContents> partitions = new TreeMap<>();
 
   private final World<TieringCase> world;
-  private final Processes processes;
+  private final Processes<TieringException> processes;
   private final OneNodeMetadata log;
   private final PartitionId consumed;
   private final PartitionId compacted;
   private PartitionId passing;
 
-  SimulatedLeader(World<TieringCase> world, Processes processes, OneNodeMetadata log) {
+  SimulatedLeader(
+      World<TieringCase> world, Processes<TieringException> processes, OneNodeMetadata log) {
     this.world = world;
     this.processes = processes;
     this.log = log;

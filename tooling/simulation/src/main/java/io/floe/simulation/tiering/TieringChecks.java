@@ -17,6 +17,7 @@ import io.floe.model.metadata.RemoteSegment;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TieringState;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.simulation.Processes;
 import io.floe.simulation.World;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -290,7 +291,7 @@ final class TieringChecks implements OneNodeMetadata.Observer {
     }
   }
 
-  private static <T> T unchecked(Processes.Request<T> read) {
+  private static <T> T unchecked(Processes.Request<T, TieringException> read) {
     try {
       return read.run();
     } catch (TieringException e) {

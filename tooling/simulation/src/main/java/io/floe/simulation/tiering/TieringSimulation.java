@@ -29,6 +29,7 @@ import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.simulation.Processes;
 import io.floe.simulation.World;
 import java.util.Arrays;
 import java.util.List;
@@ -57,7 +58,7 @@ public final class TieringSimulation {
   }
 
   private final World<TieringCase> world;
-  private final Processes processes;
+  private final Processes<TieringException> processes;
   private final TieringBug bug;
   private final OneNodeMetadata log;
   private final SimulatedLeader leader;
@@ -70,7 +71,7 @@ public final class TieringSimulation {
   private final boolean hasFaultyObjects;
 
   private TieringSimulation(
-      long seed, TieringBug bug, World<TieringCase> world, Processes processes) {
+      long seed, TieringBug bug, World<TieringCase> world, Processes<TieringException> processes) {
     this.world = world;
     this.processes = processes;
     this.bug = bug;
@@ -88,7 +89,10 @@ public final class TieringSimulation {
   public static Map<TieringCase, Long> run(
       long seed, TieringBug bug, @Nullable Consumer<String> story) {
     World<TieringCase> world = new World<>(seed, TieringCase.class, story);
-    try (Processes processes = new Processes(world)) {
+    var faults =
+        new Processes.Faults<>(
+            world, TieringCase.REQUEST_FAILED, TieringCase.ANSWER_LOST, TieringCase.LONG_PAUSE);
+    try (Processes<TieringException> processes = new Processes<>(faults, TieringException::new)) {
       new TieringSimulation(seed, bug, world, processes).run();
     }
     return world.faults();

@@ -1,20 +1,21 @@
-package io.floe.simulation.tiering;
+package io.floe.simulation;
 
 import io.floe.consensus.BrokenInvariant;
-import io.floe.consensus.tiering.TieringException;
-import io.floe.simulation.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Sequential procedures in a [World]. Each has a thread, but only the one that the world has
 /// resumed runs, so a seed still decides everything.
-final class Processes implements AutoCloseable {
+///
+/// @param <E> the checked exception of a failed request
+public final class Processes<E extends Exception> implements AutoCloseable {
   /// One turn of a process. After a failed request it begins again, as a node's threads do.
-  interface Turn {
-    void run() throws TieringException;
+  public interface Turn<E extends Exception> {
+    void run() throws E;
   }
 
   /// Unwinds a process at the end of a run.
@@ -26,19 +27,39 @@ final class Processes implements AutoCloseable {
     }
   }
 
-  private final World<TieringCase> world;
+  /// The cases as which a simulation counts the faults of requests.
+  public record Faults<F extends Enum<F>>(
+      World<F> world, F requestFailed, F answerLost, F longPause) {
+    void countFailedRequest() {
+      world.count(requestFailed);
+    }
+
+    void countLostAnswer() {
+      world.count(answerLost);
+    }
+
+    void countLongPause() {
+      world.count(longPause);
+    }
+  }
+
+  private final World<?> world;
+  private final Faults<?> faults;
+  private final Function<String, E> failed;
   private final Semaphore back = new Semaphore(0);
   private final List<Semaphore> all = new ArrayList<>();
   private Semaphore current = back;
   private boolean isClosed;
   private @Nullable Throwable failure;
 
-  Processes(World<TieringCase> world) {
-    this.world = world;
+  public Processes(Faults<?> faults, Function<String, E> failed) {
+    this.world = faults.world();
+    this.faults = faults;
+    this.failed = failed;
   }
 
   /// Repeats a turn, with drawn pauses.
-  void start(String name, int pauseMillisMax, Turn turn) {
+  public void start(String name, int pauseMillisMax, Turn<E> turn) {
     Semaphore own = new Semaphore(0);
     all.add(own);
     Thread.startVirtualThread(
@@ -49,7 +70,9 @@ final class Processes implements AutoCloseable {
               sleep(1 + world.below(pauseMillisMax));
               try {
                 turn.run();
-              } catch (TieringException e) {
+              } catch (RuntimeException e) {
+                throw e;
+              } catch (Exception e) {
                 world.tell(() -> name + " failed: " + e.getMessage());
               }
             }
@@ -63,7 +86,10 @@ final class Processes implements AutoCloseable {
   }
 
   /// Called by a process: lets the others run.
-  void sleep(long millis) {
+  public void sleep(long millis) {
+    if (isClosed) {
+      throw new Ended(); // A process may make requests while it unwinds.
+    }
     Semaphore own = current;
     world.after(millis * World.MILLISECOND, () -> resume(own));
     back.release();
@@ -90,30 +116,31 @@ final class Processes implements AutoCloseable {
   }
 
   /// Called by a process: one request, which may be slow or fail, before or after its effect.
-  <T> T request(Supplier<String> name, Request<T> effect) throws TieringException {
+  public <T> T request(Supplier<String> name, Request<T, E> effect) throws E {
     delay();
     if (world.strikes(150)) {
-      world.count(TieringCase.REQUEST_FAILED);
-      throw new TieringException("request lost");
+      faults.countFailedRequest();
+      throw failed.apply("request lost");
     }
     world.tell(name);
     T result = effect.run();
     delay();
     if (world.strikes(150)) {
-      world.count(TieringCase.ANSWER_LOST);
-      throw new TieringException("answer lost");
+      faults.countLostAnswer();
+      throw failed.apply("answer lost");
     }
     return result;
   }
 
-  interface Request<T> {
-    T run() throws TieringException;
+  /// The effect of a request.
+  public interface Request<T, E extends Exception> {
+    T run() throws E;
   }
 
   private void delay() {
     boolean isLong = world.strikes(200);
     if (isLong) {
-      world.count(TieringCase.LONG_PAUSE);
+      faults.countLongPause();
     }
     sleep(1 + world.below(isLong ? 20_000 : 20));
   }
