@@ -129,11 +129,12 @@ final class ProtoShapes implements ShapeReader {
       case "google.type.TimeOfDay(INT32,INT32,INT32,INT32)" ->
           convert(
               struct,
-              Scalar.TIME,
+              Scalar.STRING,
               parts ->
-                  LocalTime.of((int) parts[0], (int) parts[1], (int) parts[2], (int) parts[3])
-                          .toNanoOfDay()
-                      / 1_000);
+                  Conversions.timeText(
+                      LocalTime.of((int) parts[0], (int) parts[1], (int) parts[2], (int) parts[3])
+                              .toNanoOfDay()
+                          / 1_000));
       default -> struct;
     };
   }

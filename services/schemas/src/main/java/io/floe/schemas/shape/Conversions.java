@@ -30,7 +30,6 @@ public final class Conversions {
 
   private static final int SCALE_MAX = 1_000;
 
-  private static final long MICROS_PER_DAY = 86_400_000_000L;
   private static final LongUnaryOperator MILLIS = millis -> Math.multiplyExact(millis, 1_000);
   private static final LongUnaryOperator MICROS = micros -> micros;
   private static final LongUnaryOperator NANOS = nanos -> Math.floorDiv(nanos, 1_000);
@@ -54,33 +53,50 @@ public final class Conversions {
       case "date", "org.apache.kafka.connect.data.Date", "io.debezium.time.Date" ->
           base.as(Scalar.DATE, days -> Math.toIntExact(((Number) days).longValue()));
       case "time-millis", "org.apache.kafka.connect.data.Time", "io.debezium.time.Time" ->
-          time(base, Scalar.TIME, MILLIS);
-      case "time-micros", "io.debezium.time.MicroTime" -> time(base, Scalar.TIME, MICROS);
-      case "io.debezium.time.NanoTime" -> time(base, Scalar.TIME, NANOS);
+          time(base, MILLIS);
+      case "time-micros", "io.debezium.time.MicroTime" -> time(base, MICROS);
+      case "io.debezium.time.NanoTime" -> time(base, NANOS);
       case "timestamp-millis", "org.apache.kafka.connect.data.Timestamp" ->
-          time(base, Scalar.TIMESTAMP, MILLIS);
-      case "timestamp-micros" -> time(base, Scalar.TIMESTAMP, MICROS);
-      case "timestamp-nanos" -> time(base, Scalar.TIMESTAMP, NANOS);
+          timestamp(base, Scalar.TIMESTAMP, MILLIS);
+      case "timestamp-micros" -> timestamp(base, Scalar.TIMESTAMP, MICROS);
+      case "timestamp-nanos" -> timestamp(base, Scalar.TIMESTAMP, NANOS);
       case "local-timestamp-millis", "io.debezium.time.Timestamp" ->
-          time(base, Scalar.LOCAL_TIMESTAMP, MILLIS);
+          timestamp(base, Scalar.LOCAL_TIMESTAMP, MILLIS);
       case "local-timestamp-micros", "io.debezium.time.MicroTimestamp" ->
-          time(base, Scalar.LOCAL_TIMESTAMP, MICROS);
+          timestamp(base, Scalar.LOCAL_TIMESTAMP, MICROS);
       case "local-timestamp-nanos", "io.debezium.time.NanoTimestamp" ->
-          time(base, Scalar.LOCAL_TIMESTAMP, NANOS);
+          timestamp(base, Scalar.LOCAL_TIMESTAMP, NANOS);
       default -> base;
     };
   }
 
-  private static Shape time(Shape base, Scalar type, LongUnaryOperator toMicros) {
+  private static Shape timestamp(Shape base, Scalar type, LongUnaryOperator toMicros) {
+    return base.as(type, number -> toMicros.applyAsLong(((Number) number).longValue()));
+  }
+
+  private static Shape time(Shape base, LongUnaryOperator toMicros) {
     return base.as(
-        type,
-        number -> {
-          long micros = toMicros.applyAsLong(((Number) number).longValue());
-          if (type == Scalar.TIME && (micros < 0 || micros >= MICROS_PER_DAY)) {
-            throw new InvalidValue(number + " is out of range for a time of day");
-          }
-          return micros;
-        });
+        Scalar.STRING, number -> timeText(toMicros.applyAsLong(((Number) number).longValue())));
+  }
+
+  /// A time of day as `09:30:00.000000`. It is text because Spark reads no table that has a column
+  /// of Iceberg's `time`, and because databases allow times such as 24:00 and -838:59.
+  public static String timeText(long micros) {
+    long size = Math.absExact(micros);
+    long seconds = size / 1_000_000;
+    return (micros < 0 ? "-" : "")
+        + padded(seconds / 3_600, 2)
+        + ":"
+        + padded(seconds / 60 % 60, 2)
+        + ":"
+        + padded(seconds % 60, 2)
+        + "."
+        + padded(size % 1_000_000, 6);
+  }
+
+  private static String padded(long number, int digits) {
+    String text = Long.toString(number);
+    return "0".repeat(Math.max(0, digits - text.length())) + text;
   }
 
   private static Shape ofText(String name, Shape base) {
@@ -93,9 +109,11 @@ public final class Conversions {
                       LocalDate.parse((String) text, DateTimeFormatter.ISO_DATE).toEpochDay()));
       case "io.debezium.time.IsoTime" ->
           base.as(
-              Scalar.TIME,
+              Scalar.STRING,
               text ->
-                  LocalTime.parse((String) text, DateTimeFormatter.ISO_TIME).toNanoOfDay() / 1_000);
+                  timeText(
+                      LocalTime.parse((String) text, DateTimeFormatter.ISO_TIME).toNanoOfDay()
+                          / 1_000));
       case "date-time", "io.debezium.time.ZonedTimestamp" ->
           base.as(Scalar.TIMESTAMP, Conversions::parseTimestamp);
       case "io.debezium.time.IsoTimestamp" ->

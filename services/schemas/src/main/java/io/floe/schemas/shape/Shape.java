@@ -28,8 +28,7 @@ public sealed interface Shape {
     BYTES,
     /// An `Integer` of days since 1970.
     DATE,
-    /// A `Long` of microseconds since midnight.
-    TIME,
+
     /// A `Long` of microseconds since 1970, in an unknown time zone.
     LOCAL_TIMESTAMP,
     /// A `Long` of microseconds since 1970 in UTC.

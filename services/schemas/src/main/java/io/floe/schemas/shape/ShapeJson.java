@@ -92,7 +92,7 @@ public final class ShapeJson {
       case STRING -> out.writeString((String) value);
       case BYTES -> out.writeObject(value);
       case DATE -> out.writeString(LocalDate.ofEpochDay((int) value).toString());
-      case TIME -> out.writeString(DateTimeFormatter.ISO_LOCAL_TIME.format(utc(value)));
+
       case LOCAL_TIMESTAMP ->
           out.writeString(DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(utc(value)));
       case TIMESTAMP -> out.writeString(DateTimeFormatter.ISO_INSTANT.format(utc(value)));

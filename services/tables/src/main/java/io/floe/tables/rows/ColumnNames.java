@@ -26,7 +26,7 @@ final class ColumnNames {
   private static final int HASH_CHARS = 6;
   private static final Pattern TYPE_SUFFIX =
       Pattern.compile(
-          "__(boolean|int|long|float|double|decimal|string|binary|date|time|timestamp|timestamptz|struct|list|map)\\d*\\z");
+          "__(boolean|int|long|float|double|decimal|string|binary|date|timestamp|timestamptz|struct|list|map)\\d*\\z");
   private static final Pattern HASH_SUFFIX = Pattern.compile("__[0-9a-f]{6}\\z");
 
   /// Iceberg separates the names of nested fields by dots, and Spark quotes with backticks.

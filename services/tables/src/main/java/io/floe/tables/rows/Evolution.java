@@ -263,7 +263,7 @@ final class Evolution {
       case STRING, JSON, NULL -> Types.StringType.get();
       case BYTES -> Types.BinaryType.get();
       case DATE -> Types.DateType.get();
-      case TIME -> Types.TimeType.get();
+
       case LOCAL_TIMESTAMP -> Types.TimestampType.withoutZone();
       case TIMESTAMP -> Types.TimestampType.withZone();
     };
