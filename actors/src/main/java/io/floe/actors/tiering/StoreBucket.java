@@ -64,7 +64,10 @@ public record StoreBucket(ObjectStore store, Executor deleters) implements Bucke
           prefix,
           (key, sizeBytes) -> {
             try {
-              visitor.object(key, sizeBytes);
+              // A foreign file such as Thumbs.db must not count as a pin or a cluster.
+              if (!key.contains(".") && !key.contains("=")) {
+                visitor.object(key, sizeBytes);
+              }
             } catch (TieringException e) {
               throw new Aborted(e);
             }

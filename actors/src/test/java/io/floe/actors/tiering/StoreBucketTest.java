@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.consensus.tiering.TieringException;
+import io.floe.storage.objects.DirectoryObjectStore;
 import io.floe.storage.objects.ObjectBody;
 import io.floe.storage.objects.ObjectStore;
 import io.floe.storage.objects.ObjectStoreException;
 import io.floe.storage.objects.ObjectStoreException.Kind;
 import io.floe.testsupport.Waits;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -17,6 +20,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class StoreBucketTest {
   private static final List<String> KEYS = IntStream.range(0, 500).mapToObj(i -> "k/" + i).toList();
@@ -48,6 +52,18 @@ final class StoreBucketTest {
 
     @Override
     public void close() {}
+  }
+
+  @Test
+  void listsNoFileThatTieringCannotHaveWritten(@TempDir Path directory) throws Exception {
+    ObjectStore store = new DirectoryObjectStore(directory);
+    store.put("pins/a", ObjectBody.of(new byte[1]));
+    store.put("pins/Thumbs.db", ObjectBody.of(new byte[1]));
+    List<String> listed = new ArrayList<>();
+
+    new StoreBucket(store, Runnable::run).list("pins/", (key, _) -> listed.add(key));
+
+    assertThat(listed).containsExactly("pins/a");
   }
 
   @Test

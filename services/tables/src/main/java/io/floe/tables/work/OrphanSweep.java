@@ -74,7 +74,7 @@ final class OrphanSweep {
   }
 
   /// Avro reads a file that ends early without an error.
-  private static void requireWholeList(Snapshot snapshot, FileIO io) {
+  static void requireWholeList(Snapshot snapshot, FileIO io) {
     long listed =
         snapshot.allManifests(io).stream()
             .mapToLong(manifest -> manifest.addedFilesCount() + manifest.existingFilesCount())

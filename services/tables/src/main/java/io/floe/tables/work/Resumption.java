@@ -10,11 +10,14 @@ import io.floe.tables.host.CommittedRecords;
 import io.floe.tables.host.TableFailures;
 import io.floe.tables.host.TableHost;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.NavigableSet;
+import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.iceberg.Snapshot;
 
@@ -32,7 +35,7 @@ public final class Resumption {
     }
     if (table.hasMissedCompaction()) {
       causes.add(
-          "the topic was compacted while the table was off, so the table may miss records and deletions");
+          "the topic was compacted beyond the table's offsets, so the table may miss records and deletions");
     }
     return causes;
   }
@@ -88,23 +91,32 @@ public final class Resumption {
   /// file whose files all exist is a correct table for its own offsets, even if its commit failed.
   private static TableVersion newestComplete(TableContext context, TableRecord record) {
     Set<String> stored = new HashSet<>();
-    NavigableSet<String> versions = new TreeSet<>();
+    NavigableMap<Long, List<String>> versions = new TreeMap<>();
     context
         .warehouse()
         .list(
             record.location(),
             file -> {
               stored.add(TableFileNames.name(file));
-              if (file.endsWith(BuiltInCatalog.SUFFIX)
-                  && TableFileNames.sequenceNumber(file).isPresent()) {
-                versions.add(file);
+              if (file.endsWith(BuiltInCatalog.SUFFIX)) {
+                TableFileNames.sequenceNumber(file)
+                    .ifPresent(
+                        number ->
+                            versions.computeIfAbsent(number, _ -> new ArrayList<>()).add(file));
               }
             });
     BuiltInCatalog catalog = new BuiltInCatalog(context.warehouse());
-    for (String file : versions.descendingSet()) {
-      TableVersion table = new TableVersion(context, record, catalog.load(record, file), true);
-      if (isComplete(table, stored)) {
-        return table;
+    for (List<String> rivals : versions.descendingMap().values()) {
+      // A deposed worker's version has the same sequence number, and may have fewer records.
+      Optional<TableVersion> best =
+          rivals.stream()
+              .map(file -> new TableVersion(context, record, catalog.load(record, file), true))
+              .filter(table -> isComplete(table, stored))
+              .max(
+                  Comparator.comparingLong(
+                      table -> Arrays.stream(table.checkpoint.offsets(0)).sum()));
+      if (best.isPresent()) {
+        return best.get();
       }
     }
     if (record.metadataLocation().isEmpty()) {

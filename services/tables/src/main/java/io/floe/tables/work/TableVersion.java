@@ -93,6 +93,9 @@ final class TableVersion implements AutoCloseable {
 
   /// The first half of a commit, which returns the location of the new metadata file.
   String store(SnapshotUpdate<?> update, Checkpoint next) {
+    if (base.currentSnapshot() != null) {
+      OrphanSweep.requireWholeList(base.currentSnapshot(), io);
+    }
     ExecutorService sameThread = MoreExecutors.newDirectExecutorService();
     update.scanManifestsWith(sameThread);
     update.writeManifestsWith(sameThread, 1);
