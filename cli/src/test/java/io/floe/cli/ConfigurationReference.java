@@ -23,6 +23,7 @@ final class ConfigurationReference {
           "actors",
           "services/gateway",
           "services/mirror",
+          "services/tables",
           "services/server",
           "services/http",
           "base/security",

@@ -81,7 +81,7 @@ final class ExternalCatalog implements TableCatalog {
     return call(catalog -> {
           try {
             return Optional.of(catalog.loadTable(SESSION, id(name)));
-          } catch (NoSuchTableException | NoSuchNamespaceException _) {
+          } catch (NoSuchTableException | NoSuchNamespaceException missing) {
             return Optional.<Table>empty();
           }
         })

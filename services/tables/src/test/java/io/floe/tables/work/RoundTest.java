@@ -169,7 +169,7 @@ final class RoundTest {
   @Test
   void scatteredTimestampsMakeOneFileForEachDay() {
     for (int i = 0; i < 300; i++) {
-      topic.append(i % 2, (i % 10) * 400 * MemoryTopic.DAY, "k", "{}");
+      topic.append(i % 2, (i % 10) * 400L * MemoryTopic.DAY, "k", "{}");
     }
     topic.append(0, -1, "none", "{}");
     topic.append(0, Long.MAX_VALUE, "overflow", "{}");
