@@ -18,7 +18,7 @@ import java.time.temporal.ChronoField;
 import java.time.temporal.TemporalAccessor;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.LongUnaryOperator;
+import java.util.concurrent.TimeUnit;
 
 /// The logical types that the formats share: times and decimals.
 public final class Conversions {
@@ -29,10 +29,6 @@ public final class Conversions {
   private static final int DECIMAL_BYTES_MAX = 512;
 
   private static final int SCALE_MAX = 1_000;
-
-  private static final LongUnaryOperator MILLIS = millis -> Math.multiplyExact(millis, 1_000);
-  private static final LongUnaryOperator MICROS = micros -> micros;
-  private static final LongUnaryOperator NANOS = nanos -> Math.floorDiv(nanos, 1_000);
 
   private Conversions() {}
 
@@ -53,30 +49,35 @@ public final class Conversions {
       case "date", "org.apache.kafka.connect.data.Date", "io.debezium.time.Date" ->
           base.as(Scalar.DATE, days -> Math.toIntExact(((Number) days).longValue()));
       case "time-millis", "org.apache.kafka.connect.data.Time", "io.debezium.time.Time" ->
-          time(base, MILLIS);
-      case "time-micros", "io.debezium.time.MicroTime" -> time(base, MICROS);
-      case "io.debezium.time.NanoTime" -> time(base, NANOS);
+          time(base, TimeUnit.MILLISECONDS);
+      case "time-micros", "io.debezium.time.MicroTime" -> time(base, TimeUnit.MICROSECONDS);
+      case "io.debezium.time.NanoTime" -> time(base, TimeUnit.NANOSECONDS);
       case "timestamp-millis", "org.apache.kafka.connect.data.Timestamp" ->
-          timestamp(base, Scalar.TIMESTAMP, MILLIS);
-      case "timestamp-micros" -> timestamp(base, Scalar.TIMESTAMP, MICROS);
-      case "timestamp-nanos" -> timestamp(base, Scalar.TIMESTAMP, NANOS);
+          timestamp(base, Scalar.TIMESTAMP, TimeUnit.MILLISECONDS);
+      case "timestamp-micros" -> timestamp(base, Scalar.TIMESTAMP, TimeUnit.MICROSECONDS);
+      case "timestamp-nanos" -> timestamp(base, Scalar.TIMESTAMP, TimeUnit.NANOSECONDS);
       case "local-timestamp-millis", "io.debezium.time.Timestamp" ->
-          timestamp(base, Scalar.LOCAL_TIMESTAMP, MILLIS);
+          timestamp(base, Scalar.LOCAL_TIMESTAMP, TimeUnit.MILLISECONDS);
       case "local-timestamp-micros", "io.debezium.time.MicroTimestamp" ->
-          timestamp(base, Scalar.LOCAL_TIMESTAMP, MICROS);
+          timestamp(base, Scalar.LOCAL_TIMESTAMP, TimeUnit.MICROSECONDS);
       case "local-timestamp-nanos", "io.debezium.time.NanoTimestamp" ->
-          timestamp(base, Scalar.LOCAL_TIMESTAMP, NANOS);
+          timestamp(base, Scalar.LOCAL_TIMESTAMP, TimeUnit.NANOSECONDS);
       default -> base;
     };
   }
 
-  private static Shape timestamp(Shape base, Scalar type, LongUnaryOperator toMicros) {
-    return base.as(type, number -> toMicros.applyAsLong(((Number) number).longValue()));
+  private static Shape timestamp(Shape base, Scalar type, TimeUnit unit) {
+    return base.as(type, number -> toMicros((Number) number, unit));
   }
 
-  private static Shape time(Shape base, LongUnaryOperator toMicros) {
-    return base.as(
-        Scalar.STRING, number -> timeText(toMicros.applyAsLong(((Number) number).longValue())));
+  private static Shape time(Shape base, TimeUnit unit) {
+    return base.as(Scalar.STRING, number -> timeText(toMicros((Number) number, unit)));
+  }
+
+  private static long toMicros(Number number, TimeUnit unit) {
+    return unit == TimeUnit.NANOSECONDS
+        ? Math.floorDiv(number.longValue(), 1_000)
+        : Math.multiplyExact(number.longValue(), unit.toMicros(1));
   }
 
   /// A time of day as `09:30:00.000000`. It is text because Spark reads no table that has a column
