@@ -32,7 +32,7 @@ public final class JsonTrees {
 
   @FunctionalInterface
   public interface Scan<T> {
-    /// @param in is at its first token
+    /// Reads from a parser that is at its first token.
     T run(JsonParser in) throws IOException;
   }
 
