@@ -16,7 +16,7 @@ public record TableTarget(String mode, String catalog) {
         TableConfigs.TABLE.valueIn(configs).strip(), TableConfigs.CATALOG.valueIn(configs).strip());
   }
 
-  /// @param topic null counts as a topic without settings
+  /// The values after these updates. A null topic counts as one without settings.
   public static TableTarget of(@Nullable TopicRecord topic, List<ConfigUpdate> updates) {
     Map<String, String> configs = topic == null ? new HashMap<>() : new HashMap<>(topic.configs());
     updates.forEach(update -> configs.compute(update.name(), (name, old) -> update.value()));

@@ -72,7 +72,9 @@ final class StoredTable implements FileIO {
   private Contents scan(TableMetadata metadata, Snapshot snapshot) {
     Contents found = new Contents(new ArrayList<>(), new HashSet<>());
     found.files().add(key(snapshot.manifestListLocation()));
-    snapshot.allManifests(this).forEach(manifest -> found.files().add(key(manifest.path())));
+    snapshot
+        .allManifests(this)
+        .forEach(manifest -> found.files().add(key(newInputFile(manifest.path()).location())));
     Schema columns =
         metadata
             .schema()

@@ -2,6 +2,7 @@ package io.floe.simulation.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.consensus.BrokenInvariant;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +38,7 @@ final class TableSimulationTest {
       long seed = first + 2L * run;
       try {
         cases.addAll(TableSimulation.run(seed, null).keySet());
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | BrokenInvariant e) {
         throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
       }
     }
