@@ -269,7 +269,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A table does not keep up ({{ $labels.kind }}), and holds back the retention of its topic."
+          summary: "A table fails or is behind ({{ $labels.kind }}), which can hold back the retention of its topic."
           runbook: docs/operating/alerts.md#floetablebehind
 
       # The count belongs to the table, and moves between nodes with its worker.

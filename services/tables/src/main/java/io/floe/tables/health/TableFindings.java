@@ -37,6 +37,7 @@ final class TableFindings implements FindingSource {
 
   private static final int FINDINGS_MAX = 10;
   private static final int PROBLEM_LENGTH_MAX = 400;
+  private static final String RETRIES = "the table continues by itself once the cause is removed";
 
   private final Supplier<List<TableStatus>> local;
   private final Supplier<MetadataState> metadata;
@@ -111,13 +112,20 @@ final class TableFindings implements FindingSource {
           "has stopped" + problem(table),
           "the table waits for an operator");
     }
-    if (table.state() == State.FAILING && (hasFailedForLong(table) || isBehind(table, topic))) {
-      return finding(
+    if (table.state() == State.FAILING && hasFailedForLong(table) && isCurrent(table, topic)) {
+      return new Finding(
           Severity.WARN,
           "TABLE_FAILING",
-          topic,
-          "keeps failing" + problem(table),
-          "the table continues by itself once the cause is removed");
+          List.of(),
+          0,
+          List.of(),
+          "table %s is not behind, but keeps failing%s. The table's worker is"
+              .formatted(table.name(), problem(table)),
+          "%s; see 'floe table status %s'".formatted(RETRIES, table.name()));
+    }
+    if (table.state() == State.FAILING && (hasFailedForLong(table) || isBehind(table, topic))) {
+      return finding(
+          Severity.WARN, "TABLE_FAILING", topic, "keeps failing" + problem(table), RETRIES);
     }
     if (isBehind(table, topic)) {
       return finding(
@@ -155,6 +163,13 @@ final class TableFindings implements FindingSource {
   private boolean hasFailedForLong(TableStatus table) {
     Long sinceNanos = failingSinceNanos.get(table.name());
     return sinceNanos != null && nanoTime.getAsLong() - sinceNanos >= FAILING_NANOS;
+  }
+
+  /// A table whose maintenance fails still gets its rows, and so holds back nothing. Once rounds
+  /// have failed for long, the lag exceeds this limit.
+  private static boolean isCurrent(TableStatus table, TopicRecord topic) {
+    return table.contents() != null
+        && table.lagMillis() < topic.number(TableConfigs.INTERVAL_MS) + FAILING_NANOS / 1_000_000;
   }
 
   private static boolean isBehind(TableStatus table, TopicRecord topic) {

@@ -7,6 +7,7 @@ import io.floe.api.admin.ClusterHealth.Severity;
 import io.floe.api.admin.StoreUsage;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
+import io.floe.api.peer.Peers;
 import io.floe.api.table.TableStatus;
 import io.floe.api.table.TableStatus.State;
 import io.floe.model.NodeId;
@@ -14,6 +15,7 @@ import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.TopicId;
+import io.floe.model.bytes.MessageFormats.Empty;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaId;
@@ -23,6 +25,7 @@ import io.floe.model.metadata.TopicRecord;
 import io.floe.model.metadata.WriterId;
 import io.floe.model.metrics.DurationHistogram;
 import io.floe.model.table.TableMode;
+import io.floe.testcluster.InProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,6 +65,16 @@ final class TableHealthTest {
     assertThat(finding.what()).contains("table orders", "the cause", "holds back the retention");
     assertThat(finding.advice()).contains("floe.table=off");
     assertThat(after(1, State.RUNNING)).isEmpty();
+  }
+
+  @Test
+  void aTableThatKeepsUpWhileItFailsHoldsNothingBack() {
+    after(0, State.FAILING);
+    after(60, State.FAILING);
+    tables = List.of(table(State.FAILING, "its maintenance fails", 1, 9));
+    assertThat(findings.findings().toString())
+        .contains("TABLE_FAILING", "its maintenance fails")
+        .doesNotContain("holds back", "floe.table=off");
   }
 
   @Test
@@ -140,6 +153,16 @@ final class TableHealthTest {
     assertThat(FreeSpace.bytes(List.of(usage(one, true)))).isZero();
   }
 
+  @Test
+  void aNodeAnswersWithItsFreeSpaceInEightBytes() {
+    assertThat(FreeSpace.CALL.request().encode(new Empty())).isEmpty();
+    assertThat(FreeSpace.CALL.response().encode(258L)).asHexString().isEqualTo("0000000000000102");
+    try (InProcessCluster cluster = InProcessCluster.startAlone("")) {
+      var space = new FreeSpace(Peers.inline(cluster.node(1).peers()));
+      assertThat(space.of(new NodeId(1)).join()).isPositive();
+    }
+  }
+
   private static StoreUsage usage(Path directory, boolean isCordoned) {
     return new StoreUsage(directory, isCordoned, 9, 7, Map.of());
   }
@@ -176,7 +199,7 @@ final class TableHealthTest {
 
   private List<Finding> after(int seconds, State state) {
     nowNanos += Duration.ofSeconds(seconds).toNanos();
-    tables = List.of(table(state, "the cause", 0, 9));
+    tables = List.of(table(state, "the cause", 2, 9));
     findings.observe();
     return findings.findings();
   }
