@@ -222,7 +222,7 @@ final class NodeHost implements TableHost {
             .orElseGet(() -> new Unavailable("node " + leader + " did not answer"));
   }
 
-  private Read read(PartitionLog log, long offset, int maxBytes) {
+  Read read(PartitionLog log, long offset, int maxBytes) {
     CompletableFuture<LogRead> reading = log.read(offset, maxBytes, Isolation.READ_COMMITTED);
     LogRead result = await(reading, () -> true).orElse(null);
     if (result == null) {

@@ -77,7 +77,7 @@ final class TableTask {
         caughtUpNanos = roundNanos;
       }
       lastView = view;
-      pauseNanos = Long.MAX_VALUE;
+      pauseNanos = view.isEnabled() ? view.intervalNanos() : Long.MAX_VALUE;
       roundProblem = attempt(roundProblem, () -> round(view));
       failures = roundProblem == null ? 0 : failures + 1;
       if (failures > 0 && pauseNanos > 0) {
@@ -104,7 +104,9 @@ final class TableTask {
     }
     TableWorker.Outcome outcome = worker().convert();
     isUpkeepDue |= outcome.hasCommitted() || sweptHour != hour() || upkeepProblem != null;
-    pauseNanos = outcome.hasBacklog() ? 0 : view.intervalNanos();
+    if (outcome.hasBacklog()) {
+      pauseNanos = 0;
+    }
     if (outcome.obstacle() != null) {
       throw outcome.obstacle();
     }

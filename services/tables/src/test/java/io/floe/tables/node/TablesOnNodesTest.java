@@ -9,26 +9,35 @@ import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.ConfigUpdate;
 import io.floe.api.admin.TopicChange;
 import io.floe.api.admin.TopicSpec;
+import io.floe.api.log.LogRead;
+import io.floe.api.log.PartitionLog;
 import io.floe.api.table.TableStatus;
 import io.floe.api.table.TableStatus.State;
 import io.floe.api.table.TableVerification;
 import io.floe.api.table.Tables;
+import io.floe.model.LogSlice;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.batch.BatchBuilder;
+import io.floe.model.batch.Compression;
 import io.floe.model.table.TableMode;
 import io.floe.storage.objects.DirectoryObjectStore;
+import io.floe.tables.host.TableHost;
 import io.floe.tables.host.Warehouse;
 import io.floe.tables.work.TableContext;
 import io.floe.testcluster.InProcessCluster;
 import io.floe.testsupport.Waits;
 import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -262,6 +271,52 @@ final class TablesOnNodesTest {
 
     assertThat(flush(".a.b").contents().rows()).isEqualTo(5);
     assertThat(directory).doesNotExist();
+  }
+
+  @Test
+  void aReadEndsBeforeABatchWithAWrongChecksum() {
+    ByteBuffer batch =
+        new BatchBuilder(Compression.NONE, 100)
+            .begin(0)
+            .append(1, null, ByteBuffer.allocate(9))
+            .build();
+    int size = batch.remaining();
+    ByteBuffer both =
+        ByteBuffer.allocate(2 * size)
+            .put(batch.duplicate())
+            .put(batch.duplicate())
+            .put(2 * size - 3, (byte) 1);
+    PartitionLog log =
+        (PartitionLog)
+            java.lang.reflect.Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {PartitionLog.class},
+                (_, _, arguments) -> {
+                  int first = Math.toIntExact((long) arguments[0]);
+                  int next = (int) arguments[1] < size ? first + 1 : 2;
+                  return CompletableFuture.completedFuture(
+                      new LogRead.Batches(
+                          new Slice(both.slice(first * size, (next - first) * size), next), next));
+                });
+    NodeHost host = new NodeHost(cluster.node(1));
+
+    assertThat(host.read(log, 0, 1000)).isEqualTo(new TableHost.Batches(1, List.of(), batch));
+    assertThat(host.read(log, 1, 1000)).isEqualTo(new TableHost.Lost(2, "are damaged"));
+  }
+
+  private record Slice(ByteBuffer asBuffer, long nextOffset) implements LogSlice {
+    @Override
+    public int sizeBytes() {
+      return asBuffer.remaining();
+    }
+
+    @Override
+    public long transferTo(long from, WritableByteChannel target) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void close() {}
   }
 
   @Test
