@@ -3,10 +3,16 @@ package io.floe.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.api.Caller;
+import io.floe.api.limits.Limit;
+import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.SchemaValidation;
 import io.floe.model.batch.BatchBuilder;
+import io.floe.model.batch.BatchValidation;
 import io.floe.model.batch.Compression;
+import io.floe.model.batch.RecordValidation;
+import io.floe.model.batch.ValueCheck;
 import io.floe.testsupport.log.HeldRegistry;
 import io.floe.testsupport.log.MemoryLog;
 import java.nio.ByteBuffer;
@@ -14,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -49,6 +56,15 @@ final class InNodeAppendsTest {
     registry.answer(false);
     assertThat(((AppendResult.Refused) withoutQuorum.join()).reason())
         .isEqualTo(AppendResult.Reason.OVERLOADED);
+  }
+
+  @Test
+  void aBatchThatExhaustsItsBudgetIsReportedAsALimit() {
+    log.register(MemoryLog.NODE, "127.0.0.1", 1);
+    var record = new RecordValidation.RecordError(0, ValueCheck.TOO_MUCH_WORK);
+    var refused = new Admission.Invalid(BatchValidation.Reason.INVALID_RECORD, "", List.of(record));
+    new Admission().report(refused, log.create("t", 1), log.refusals(), Caller.NODE);
+    assertThat(log.limitsReached()).containsExactly(Limit.VALIDATION_WORK);
   }
 
   private CompletableFuture<AppendResult> append(String value) {

@@ -263,6 +263,13 @@ final class ValueChecksTest {
   }
 
   @Test
+  void theErrorsOfBranchesAreBounded() {
+    var names = IntStream.range(0, 1_000).mapToObj(n -> "'" + n + "'").toList();
+    register(SUBJECT, json("{'anyOf':[{'items':{'required':" + names + "}}]}"));
+    assertThat(ofJson("[" + "{},".repeat(1_100) + "{}]")).contains("more than 1048576 errors");
+  }
+
+  @Test
   void aSingleSlowKeywordEndsAtTheDeadline() {
     register(SUBJECT, json("{'type':'array','uniqueItems':true}"));
     // Parsing takes 800 steps, so the first look at the deadline comes within the keyword.

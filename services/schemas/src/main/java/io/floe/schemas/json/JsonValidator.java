@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: none.
 final class JsonValidator {
   private static final String PREFIX = "floe://place/";
-  private static final int ERRORS_MAX = 1 << 22;
+  private static final int ERRORS_MAX = 1 << 20;
   private static final Map<Draft, Schema> META_SCHEMAS = new ConcurrentHashMap<>();
 
   private final List<Place> places = new ArrayList<>();
@@ -84,13 +84,15 @@ final class JsonValidator {
     budget = allowed;
     ExecutionContext counted =
         new ExecutionContext(execution) {
+          private int errorCount;
+
           @Override
           public void addError(com.networknt.schema.Error error) {
             // Only the first is reported, and a branch of anyOf can have one for each element.
             // The others are repeats, which take little memory: keywords count their errors.
-            if (getErrors().size() >= ERRORS_MAX) {
+            if (++errorCount > ERRORS_MAX) {
               throw new InvalidValue(
-                  "a branch of the schema finds more than " + ERRORS_MAX + " errors");
+                  "the schema's branches find more than " + ERRORS_MAX + " errors");
             }
             super.addError(getErrors().isEmpty() || isFailFast() ? error : getErrors().getFirst());
           }
