@@ -65,7 +65,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class SchemaValidationOnNodesTest {
   private static final String RULE = "at /n: must have a minimum value of 1";
-  private static final String SCHEMA = "{\"title\":\"%s\",\"properties\":{\"n\":{\"minimum\":1}}}";
 
   @TempDir static Path dir;
   private static RoutedCluster nodes;
@@ -114,7 +113,8 @@ final class SchemaValidationOnNodesTest {
 
   private static int register(String subject) {
     try (ApiClient http = nodes.client(2)) {
-      var body = Map.of("schemaType", "JSON", "schema", SCHEMA.formatted(subject));
+      String schema = "{\"title\":\"" + subject + "\",\"properties\":{\"n\":{\"minimum\":1}}}";
+      var body = Map.of("schemaType", "JSON", "schema", schema);
       return http.send("POST", "/registry/subjects/" + subject + "/versions", body)
           .get("id")
           .asInt();
