@@ -48,6 +48,7 @@ final class ConsoleFixture implements BeforeEachCallback, AfterEachCallback, Aft
         Stream.generate(() -> "127.0.0.1:" + FreePorts.next()).limit(3).toList();
     address = addresses.getFirst();
     String store = "floe.tiering.url=file://" + Files.createDirectory(directory.resolve("objects"));
+    String lake = "floe.tables.url=file://" + Files.createDirectory(directory.resolve("lake"));
     cluster =
         new Cluster(
             nodes,
@@ -59,6 +60,8 @@ final class ConsoleFixture implements BeforeEachCallback, AfterEachCallback, Aft
                     addresses.get(id - 1),
                     "--set",
                     store,
+                    "--set",
+                    lake,
                     "--set",
                     "floe.tiering.interval=10s",
                     "--set",

@@ -131,7 +131,7 @@ final class ConsoleLoginMultiJvmTest {
     logIn(USER, PASSWORD);
     browser.awaitText("main", "That you may see", "No consumer groups");
     assertThat(browser.text(".navigation").lines())
-        .containsExactly("Overview", "Topics", "Schemas", "Groups", "Transactions");
+        .containsExactly("Overview", "Topics", "Schemas", "Tables", "Groups", "Transactions");
     inspect("restricted-overview");
     browser.click("Topics");
     browser.awaitColumn("Topics", "Name", List.of("orders"));

@@ -21,6 +21,7 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -176,6 +177,42 @@ final class ConsoleMultiJvmTest {
     } finally {
       source.close(false);
     }
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 1) // An earlier test expects the first schema ids.
+  void showsATablesColumnsAsTextAndWhyItStopped() throws Exception {
+    String node = CONSOLE.cluster().bootstrap(1);
+    CONSOLE.open("tables");
+    browser.awaitText("main", "No tables");
+    Commands.floe("", "topic", "create", "shop.sales", "--partitions", "1", "-b", node).ok();
+    CONSOLE.produce("shop.sales", List.of("{\"<img src=x>\": {\"<b>\": 1}}", "not JSON"));
+    String schema = Commands.floe("", "schema", "infer", "shop.sales", "-b", node).ok().out();
+    Commands.floe(
+            schema, "schema", "register", "shop.sales-value", "-", "--format", "json", "-b", node)
+        .ok();
+    Commands.floe("", "topic", "alter", "shop.sales", "-c", "floe.table=append", "-b", node).ok();
+    Commands.floe("", "table", "flush", "shop.sales", "-b", node).ok();
+
+    browser.awaitColumn("Tables", "Rows", List.of("2"));
+    browser.awaitColumn("Tables", "Error rows", List.of("1"));
+    browser.click("shop.sales");
+    browser.awaitText("main", "Running", "<img src=x>", "<b>", "/iceberg");
+    browser.awaitColumn("Partitions", "Lag", List.of("0"));
+    assertNoElementsFromMarkup();
+
+    Commands.floe("", "topic", "alter", "shop.sales", "-c", "floe.table=off", "-b", node).ok();
+    CONSOLE.produce("shop.sales", List.of("{}"));
+    CONSOLE
+        .admin()
+        .deleteRecords(Map.of(new TopicPartition("shop.sales", 0), RecordsToDelete.beforeOffset(3)))
+        .all()
+        .get();
+    Commands.floe("", "topic", "alter", "shop.sales", "-c", "floe.table=append", "-b", node).ok();
+    browser.awaitText("main", "Stopped", "--accept-loss");
+
+    // The other tests expect a healthy cluster.
+    Commands.floe("", "topic", "alter", "shop.sales", "-c", "floe.table=off", "-b", node).ok();
   }
 
   @Test

@@ -85,7 +85,7 @@ public final class TableCommand {
     @Option(names = "--accept-loss", description = "Continue although the table will lack records.")
     boolean isLossAccepted;
 
-    @Option(names = "--dry-run", description = "Only check that it can be resumed.")
+    @Option(names = "--dry-run", description = "Change nothing; only show what would be lost.")
     boolean isDryRun;
 
     @Mixin RouteOptions route = new RouteOptions();

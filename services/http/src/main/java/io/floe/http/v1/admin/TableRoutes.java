@@ -4,8 +4,10 @@ import static io.floe.model.security.AclOperation.ALTER;
 import static io.floe.model.security.AclOperation.DESCRIBE;
 import static io.floe.model.security.AclOperation.READ;
 
+import io.floe.api.admin.AdminResult;
 import io.floe.api.table.TableStatus;
 import io.floe.api.table.TableVerification;
+import io.floe.api.table.Tables;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Await;
 import io.floe.http.rest.Call;
@@ -19,6 +21,8 @@ import io.floe.http.rest.TableCalls;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.Resource;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /// The Iceberg tables of topics. A topic's settings create one.
 public final class TableRoutes {
@@ -53,18 +57,20 @@ public final class TableRoutes {
 
   private static ApiResponse drop(Call call) {
     boolean keepsFiles = call.queryFlag("keepFiles");
-    return Change.of(
+    return change(
         call,
-        TableCalls.start(
-            call, tables -> tables.drop(call.caller(), name(call), keepsFiles, call.isDryRun())),
-        "table " + name(call),
+        tables -> tables.drop(call.caller(), name(call), keepsFiles, call.isDryRun()),
         keepsFiles ? "dropped; its files stay" : "dropped with its files");
   }
 
   private static ApiResponse flush(Call call) {
     call.requireNoBody();
     if (call.isDryRun()) {
-      return preview(call, "flushed", TableStatus.State.OFF, TableStatus.State.DROPPING);
+      TableStatus.State state = status(call).state();
+      if (state == TableStatus.State.OFF || state == TableStatus.State.DROPPING) {
+        throw new Problem(409, "conflict", "the table is " + Json.word(state));
+      }
+      return Change.done(call, "table " + name(call), "flushed");
     }
     TableStatus status =
         Await.change(TableCalls.start(call, tables -> tables.flush(call.caller(), name(call))));
@@ -74,18 +80,19 @@ public final class TableRoutes {
   private static ApiResponse resume(Call call) {
     JsonBody field = call.optionalJson("acceptLoss").get("acceptLoss");
     boolean acceptsLoss = field.isPresent() && field.flag();
-    return Change.of(
+    return change(
         call,
-        TableCalls.start(
-            call, tables -> tables.resume(call.caller(), name(call), acceptsLoss, call.isDryRun())),
-        "table " + name(call),
+        tables -> tables.resume(call.caller(), name(call), acceptsLoss, call.isDryRun()),
         "resumed");
   }
 
   private static ApiResponse verify(Call call) {
     call.requireNoBody();
     if (call.isDryRun()) {
-      return preview(call, "verified", TableStatus.State.DROPPING);
+      if (status(call).partitions().isEmpty()) {
+        throw new Problem(409, "conflict", "the table's topic was deleted");
+      }
+      return Change.done(call, "table " + name(call), "verified");
     }
     TableVerification run =
         Await.change(
@@ -106,13 +113,14 @@ public final class TableRoutes {
         });
   }
 
-  /// The dry run of an operation that only starts work.
-  private static ApiResponse preview(Call call, String effect, TableStatus.State... refused) {
-    TableStatus.State state = status(call).state();
-    if (List.of(refused).contains(state)) {
-      throw new Problem(409, "conflict", "table %s is %s".formatted(name(call), Json.word(state)));
-    }
-    return Change.done(call, "table " + name(call), effect);
+  /// Adds the node's message, which says what is lost or where the kept files are.
+  private static ApiResponse change(
+      Call call, Function<Tables, CompletionStage<AdminResult>> operation, String effect) {
+    CompletionStage<AdminResult> result = TableCalls.start(call, operation);
+    Change.await(call, result);
+    String detail = Await.done(result);
+    return Change.done(
+        call, "table " + name(call), detail.isEmpty() ? effect : effect + "; " + detail);
   }
 
   private static String name(Call call) {

@@ -69,8 +69,12 @@ final class SecuredCluster {
             floe.security.reload-interval = 100 ms
             floe.security.authentication { failure-delay = 1 ms, timeout = %s }
             floe.security.oauth { jwks-url = "%s", issuer = test, audience = floe }
+            floe.tables.url = "file:%s"
             """
-                .formatted(id == 2 ? "5 s" : "60 s", keys.toUri()))
+                .formatted(
+                    id == 2 ? "5 s" : "60 s",
+                    keys.toUri(),
+                    Files.createDirectories(files.resolveSibling("lake"))))
         .withFallback(secured);
   }
 
