@@ -1,32 +1,20 @@
 package io.floe.multijvm;
 
-import static io.floe.multijvm.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.floe.actors.node.FreePorts;
 import io.floe.cli.process.NodeProcess;
 import java.io.IOException;
-import java.net.URI;
-import java.net.URL;
 import java.net.URLClassLoader;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.Driver;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
-import java.util.ServiceLoader;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -49,8 +37,6 @@ final class DebeziumMultiJvmTest {
   @RegisterExtension final Nodes nodes = new Nodes();
   @TempDir Path directory;
 
-  private final String rest = "127.0.0.1:" + FreePorts.next();
-
   /// Each change as `OPERATION ID AMOUNT`.
   private final List<String> made = new ArrayList<>();
 
@@ -59,10 +45,9 @@ final class DebeziumMultiJvmTest {
 
   @Test
   void capturesEachChangeOnceAndInOrderThroughAKillOfTheNode() throws Exception {
-    Path plugin = Applications.jars("debezium");
-    try (Postgres postgres = new Postgres(directory);
-        URLClassLoader driver = driver(plugin);
-        Connection database = connect(driver, postgres);
+    try (URLClassLoader driver = Debezium.driver();
+        Postgres postgres = new Postgres(directory);
+        Connection database = postgres.connect(driver);
         Statement sql = database.createStatement()) {
       sql.execute("CREATE TABLE orders (id int PRIMARY KEY, amount int NOT NULL)");
       for (; rows < SNAPSHOT_ROWS; rows++) {
@@ -70,9 +55,10 @@ final class DebeziumMultiJvmTest {
         made.add("r " + rows + " 1");
       }
       NodeProcess node = nodes.start(directory.resolve("data"));
-      try (KafkaProgram worker = worker(plugin);
+      try (Debezium worker =
+              new Debezium(directory, nodes.bootstrap(), Debezium.Delivery.EXACTLY_ONCE);
           KafkaConsumer<String, String> changes = consumer()) {
-        createConnector(worker, postgres);
+        worker.capture(postgres);
         awaitAll(worker, changes);
         awaitProgress(sql, worker, changes);
 
@@ -87,8 +73,7 @@ final class DebeziumMultiJvmTest {
         awaitProgress(sql, worker, changes);
 
         // A new task resumes at the position that the old one committed with its records.
-        String restart = "/connectors/orders/tasks/0/restart";
-        eventually(() -> assertThat(request("POST", restart, "").statusCode()).isEqualTo(204));
+        worker.restartTask();
         awaitProgress(sql, worker, changes);
         awaitAll(worker, changes);
 
@@ -97,77 +82,6 @@ final class DebeziumMultiJvmTest {
             "RESULT Debezium captured %d changes once, %d before the kill%n",
             made.size(), capturedAtKill);
       }
-    }
-  }
-
-  /// The plugin's own JDBC driver.
-  private static URLClassLoader driver(Path plugin) throws IOException {
-    try (DirectoryStream<Path> jars = Files.newDirectoryStream(plugin, "postgresql-*.jar")) {
-      return new URLClassLoader(new URL[] {jars.iterator().next().toUri().toURL()});
-    }
-  }
-
-  private static Connection connect(ClassLoader driver, Postgres postgres) throws SQLException {
-    String url =
-        "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres&password=%s"
-            .formatted(postgres.port(), postgres.password());
-    return ServiceLoader.load(Driver.class, driver)
-        .findFirst()
-        .orElseThrow()
-        .connect(url, new Properties());
-  }
-
-  private KafkaProgram worker(Path plugin) throws IOException {
-    Path plugins = Files.createDirectory(directory.resolve("plugins"));
-    Files.createSymbolicLink(plugins.resolve("debezium"), plugin);
-    String properties =
-        """
-        bootstrap.servers=%s
-        listeners=http://%s
-        plugin.path=%s
-        plugin.discovery=service_load
-        group.id=connect
-        exactly.once.source.support=enabled
-        config.storage.topic=connect-configs
-        offset.storage.topic=connect-offsets
-        status.storage.topic=connect-status
-        key.converter=org.apache.kafka.connect.json.JsonConverter
-        value.converter=org.apache.kafka.connect.json.JsonConverter
-        """
-            .formatted(nodes.bootstrap(), rest, plugins);
-    Path config = Files.writeString(directory.resolve("worker.properties"), properties);
-    return KafkaProgram.application(
-        directory, "connect", "org.apache.kafka.connect.cli.ConnectDistributed", config.toString());
-  }
-
-  private void createConnector(KafkaProgram worker, Postgres postgres) throws Exception {
-    String config =
-        """
-        {"connector.class": "io.debezium.connector.postgresql.PostgresConnector",
-         "database.hostname": "127.0.0.1", "database.port": "%d", "database.user": "postgres",
-         "database.dbname": "postgres", "plugin.name": "pgoutput", "topic.prefix": "shop",
-         "database.password": "%s", "exactly.once.support": "required"}
-        """
-            .formatted(postgres.port(), postgres.password());
-    eventually(
-        () -> {
-          requireAlive(worker);
-          HttpResponse<String> response = request("PUT", "/connectors/orders/config", config);
-          assertThat(response.statusCode()).as(response.body()).isIn(200, 201);
-        });
-  }
-
-  private HttpResponse<String> request(String method, String path, String body)
-      throws InterruptedException {
-    try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-      return client.send(
-          HttpRequest.newBuilder(URI.create("http://" + rest + path))
-              .header("Content-Type", "application/json")
-              .method(method, HttpRequest.BodyPublishers.ofString(body))
-              .build(),
-          HttpResponse.BodyHandlers.ofString());
-    } catch (IOException e) {
-      throw new AssertionError("the worker does not answer", e);
     }
   }
 
@@ -204,8 +118,8 @@ final class DebeziumMultiJvmTest {
   }
 
   /// Changes the table until some changes that were made after this call began are captured.
-  private void awaitProgress(
-      Statement sql, KafkaProgram worker, KafkaConsumer<String, String> changes) throws Exception {
+  private void awaitProgress(Statement sql, Debezium worker, KafkaConsumer<String, String> changes)
+      throws Exception {
     long deadlineNanos = System.nanoTime() + LIMIT.toNanos();
     int wanted = made.size() + PROGRESS;
     while (captured.size() < wanted) {
@@ -214,20 +128,19 @@ final class DebeziumMultiJvmTest {
     }
   }
 
-  private void awaitAll(KafkaProgram worker, KafkaConsumer<String, String> changes)
-      throws IOException {
+  private void awaitAll(Debezium worker, KafkaConsumer<String, String> changes) throws IOException {
     long deadlineNanos = System.nanoTime() + LIMIT.toNanos();
     while (captured.size() < made.size()) {
       poll(worker, changes, deadlineNanos);
     }
   }
 
-  private void poll(KafkaProgram worker, KafkaConsumer<String, String> changes, long deadlineNanos)
+  private void poll(Debezium worker, KafkaConsumer<String, String> changes, long deadlineNanos)
       throws IOException {
     for (ConsumerRecord<String, String> record : changes.poll(Duration.ofMillis(20))) {
       captured.add(describe(record));
     }
-    requireAlive(worker);
+    worker.requireAlive();
     if (System.nanoTime() - deadlineNanos > 0) {
       throw new AssertionError(
           "captured %d of %d changes:%n%s".formatted(captured.size(), made.size(), worker.log()));
@@ -241,11 +154,5 @@ final class DebeziumMultiJvmTest {
     }
     JsonNode change = JSON.readTree(record.value()).get("payload");
     return change.get("op").asText() + " " + id + " " + change.at("/after/amount").asText();
-  }
-
-  private static void requireAlive(KafkaProgram worker) throws IOException {
-    if (!worker.isAlive()) {
-      throw new IllegalStateException("the worker has ended:\n" + worker.log());
-    }
   }
 }

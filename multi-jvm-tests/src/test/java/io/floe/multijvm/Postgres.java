@@ -10,9 +10,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.Driver;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
+import java.util.ServiceLoader;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -111,6 +116,16 @@ final class Postgres implements AutoCloseable {
 
   String password() {
     return password;
+  }
+
+  Connection connect(ClassLoader driver) throws SQLException {
+    String url =
+        "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres&password=%s"
+            .formatted(port, password);
+    return ServiceLoader.load(Driver.class, driver)
+        .findFirst()
+        .orElseThrow()
+        .connect(url, new Properties());
   }
 
   private void stop() {
