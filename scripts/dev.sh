@@ -132,6 +132,7 @@ command_dev() {
       build_module_if_stale multi-jvm-tests
       ensure_test_tools
       ensure_seaweedfs
+      ensure_pyiceberg
       export FLOE_NO_BUILD=1
       command_matrix "$@"
       ;;

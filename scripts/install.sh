@@ -188,12 +188,41 @@ ensure_chromium() {
   command -v chromedriver >/dev/null || install_package chromium-driver chromedriver || true
 }
 
+# Installs the Python packages that the tests' file $2 pins into target/$3, if Python is there and
+# that is allowed. $1 names them for the user. Without them their tests are skipped.
+ensure_python_packages() {
+  local requirements=$CHECKOUT/multi-jvm-tests/src/test/python/$2
+  local home=$WORK_DIR/$3 log=$WORK_DIR/install.log
+  if [[ ${FLOE_NO_INSTALL:-0} == 1 ]] || ! command -v python3 >/dev/null ||
+    cmp -s "$requirements" "$home/requirements.txt"; then
+    return 0
+  fi
+  printf 'floe: installing %s in %s (FLOE_NO_INSTALL=1 forbids it) …\n' "$1" "$home" >&2
+  mkdir -p -- "$WORK_DIR"
+  rm -rf -- "$home"
+  if timeout --foreground 300 python3 -m pip install -q --target "$home" \
+    -r "$requirements" >>"$log" 2>&1 </dev/null 9>&-; then
+    cp -- "$requirements" "$home/requirements.txt"
+  else
+    rm -rf -- "$home"
+    printf 'floe: could not install %s; see %s\n' "$1" "$log" >&2
+  fi
+}
+
+ensure_python_clients() {
+  ensure_python_packages 'the Python clients' requirements.txt kafka-clients/python
+}
+
+ensure_pyiceberg() {
+  ensure_python_packages pyiceberg pyiceberg-requirements.txt pyiceberg
+}
+
 # Installs Kafka clients for Go, Python and JavaScript into target/kafka-clients, where those languages are there
 # and that is allowed. Without them their tests are skipped.
 ensure_kafka_clients() {
   [[ ${FLOE_NO_INSTALL:-0} != 1 ]] || return 0
   local home=$WORK_DIR/kafka-clients sources=$CHECKOUT/multi-jvm-tests/src/test
-  local log=$WORK_DIR/install.log requirements=$sources/python/requirements.txt
+  local log=$WORK_DIR/install.log
   mkdir -p -- "$home"
   if command -v go >/dev/null; then
     printf 'floe: building the Go clients in %s (FLOE_NO_INSTALL=1 forbids it) …\n' "$home" >&2
@@ -201,17 +230,7 @@ ensure_kafka_clients() {
       >"$log" 2>&1 </dev/null 9>&- ||
       printf 'floe: the Go clients were not built; see %s\n' "$log" >&2
   fi
-  if command -v python3 >/dev/null && ! cmp -s "$requirements" "$home/python/requirements.txt"; then
-    printf 'floe: installing the Python clients in %s (FLOE_NO_INSTALL=1 forbids it) …\n' "$home" >&2
-    rm -rf -- "$home/python"
-    if timeout --foreground 300 python3 -m pip install -q --target "$home/python" \
-      -r "$requirements" >>"$log" 2>&1 </dev/null 9>&-; then
-      cp -- "$requirements" "$home/python/"
-    else
-      rm -rf -- "$home/python"
-      printf 'floe: the Python clients were not installed; see %s\n' "$log" >&2
-    fi
-  fi
+  ensure_python_clients
   if command -v npm >/dev/null && ! cmp -s "$sources/js/package-lock.json" "$home/js/package-lock.json"; then
     printf 'floe: installing the JavaScript client in %s (FLOE_NO_INSTALL=1 forbids it) …\n' "$home" >&2
     mkdir -p -- "$home/js"

@@ -3,6 +3,7 @@ package io.floe.multijvm;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.floe.multijvm.cluster.ClusterOptions;
+import io.floe.multijvm.cluster.Pyiceberg;
 import io.floe.multijvm.cluster.TestBucket;
 import io.floe.multijvm.fault.FaultKind;
 import io.floe.multijvm.fault.Schedule;
@@ -29,6 +30,7 @@ final class EverythingNemesisMultiJvmTest {
   @Test
   void everyFeatureKeepsItsGuaranteeUnderOverlappingFaults() throws Exception {
     assumeTrue(TestBucket.isInstalled(), TestBucket.MISSING);
+    assumeTrue(Pyiceberg.isInstalled(), Pyiceberg.MISSING);
     Workload workload = new EverythingWorkload();
     ClusterOptions options =
         ClusterOptions.of(3).withFaultyDisks().with("floe.metadata.replace-wiped-after", "5s");

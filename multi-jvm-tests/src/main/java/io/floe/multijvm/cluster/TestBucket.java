@@ -9,12 +9,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// The object store of a [TestCluster]: a bucket on SeaweedFS, behind a proxy that injects faults.
 public final class TestBucket implements AutoCloseable {
   /// What to tell the user unless [#isInstalled].
   public static final String MISSING =
       "SeaweedFS is not installed: put 'weed' on the PATH, or micromamba to have it installed";
+
+  private static final String REGION = "us-east-1";
 
   private final SeaweedServer server;
   private final FaultProxy proxy;
@@ -57,12 +60,33 @@ public final class TestBucket implements AutoCloseable {
   }
 
   List<String> nodeArguments() {
-    return List.of(
-        "--set=floe.tiering.url=s3://floe/matrix",
-        "--set=floe.tiering.s3.endpoint=" + proxy.endpoint(),
-        "--set=floe.tiering.s3.region=us-east-1",
-        "--set=floe.tiering.s3.path-style=true",
-        "--set=floe.tiering.s3.credentials-file=" + credentials);
+    return Stream.concat(store("floe.tiering", "matrix"), store("floe.tables", "lake")).toList();
+  }
+
+  private Stream<String> store(String section, String prefix) {
+    return Stream.of(
+            "url=s3://floe/" + prefix,
+            "s3.endpoint=" + proxy.endpoint(),
+            "s3.region=" + REGION,
+            "s3.path-style=true",
+            "s3.credentials-file=" + credentials)
+        .map(setting -> "--set=" + section + "." + setting);
+  }
+
+  /// What pyiceberg and Iceberg for Java need to read the tables, past the proxy. Without a region
+  /// or a key, they would look for one elsewhere.
+  public Map<String, String> readerProperties() {
+    return Map.of(
+        "s3.endpoint",
+        "http://127.0.0.1:" + server.port(),
+        "s3.path-style-access",
+        "true",
+        "s3.access-key-id",
+        SeaweedServer.ACCESS_KEY,
+        "s3.secret-access-key",
+        SeaweedServer.SECRET_KEY,
+        "client.region",
+        REGION);
   }
 
   /// A node would otherwise send its requests to the HTTP proxy of the user's environment.

@@ -318,15 +318,16 @@ public final class TestCluster implements AutoCloseable {
 
   /// Starts the services and nodes 1 to `count`, and waits until each accepts clients.
   ///
+  /// @param more arguments for this start
   /// @return from the first start to the last READY
-  public Duration form(int count) throws IOException, InterruptedException {
+  public Duration form(int count, String... more) throws IOException, InterruptedException {
     startServices();
     long beganNanos = System.nanoTime();
     IntStream.rangeClosed(1, count)
         .forEach(
             id -> {
               try {
-                launch(id);
+                launch(id, more);
               } catch (IOException e) {
                 throw new java.io.UncheckedIOException(e);
               }

@@ -3,6 +3,7 @@ package io.floe.multijvm.matrix;
 import io.floe.model.FileTrees;
 import io.floe.multijvm.check.Finding;
 import io.floe.multijvm.cluster.ClusterOptions;
+import io.floe.multijvm.cluster.Pyiceberg;
 import io.floe.multijvm.cluster.Service;
 import io.floe.multijvm.cluster.TestBucket;
 import io.floe.multijvm.cluster.TestCluster;
@@ -202,6 +203,10 @@ public final class MatrixCommand implements Callable<Integer> {
         && plan.stream()
             .anyMatch(run -> Workloads.services(run.workload()).contains(Service.OBJECT_STORE))) {
       throw invalid(TestBucket.MISSING);
+    }
+    if (!Pyiceberg.isInstalled()
+        && plan.stream().anyMatch(run -> run.workload().equals(EverythingWorkload.NAME))) {
+      throw invalid(Pyiceberg.MISSING);
     }
     MatrixReport result =
         new MatrixReport(nodes, faults, plan.stream().mapToInt(Planned::minutes).sum());

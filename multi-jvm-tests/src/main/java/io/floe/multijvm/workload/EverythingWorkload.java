@@ -34,8 +34,8 @@ public final class EverythingWorkload implements Workload {
           new SchemaWorkload(800),
           new MirrorWorkload(800),
           new QueueWorkload(QueueWorkload.Variant.PLAIN, 4, 600),
-          TieredWorkload.onS3(new TransactionWorkload(1_000)),
-          TieredWorkload.onS3(new CompactionWorkload(1_500)));
+          TableWorkload.appending(TieredWorkload.onS3(new TransactionWorkload(1_000))),
+          TableWorkload.upserting(TieredWorkload.onS3(new CompactionWorkload(1_500))));
 
   @Override
   public String name() {

@@ -244,7 +244,8 @@ final class Teller {
       throws ExecutionException, InterruptedException {
     List<Future<?>> acks = new ArrayList<>();
     for (Transfer.Entry entry : entries) {
-      String filler = "x".repeat(random.nextInt(FILLER_BYTES_MAX));
+      // A table takes any value but JSON for a bad record.
+      String filler = "{\"x\":\"" + "x".repeat(random.nextInt(FILLER_BYTES_MAX)) + "\"}";
       acks.add(
           producer.send(
               new ProducerRecord<>(LEDGER.name(), entry.account(), entry.toString(), filler)));

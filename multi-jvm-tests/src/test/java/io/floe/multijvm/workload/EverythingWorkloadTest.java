@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.multijvm.check.CompactionCheck;
 import io.floe.multijvm.check.Finding;
+import io.floe.multijvm.check.TransactionCheck;
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.Service;
 import io.floe.multijvm.history.History;
@@ -28,6 +29,20 @@ final class EverythingWorkloadTest {
         .filteredOn(finding -> finding.rule().equals("not exercised"))
         .extracting(Finding::key)
         .containsExactly("schemas", "mirror", "queues", "s3-transactions", "s3-compaction");
+  }
+
+  @Test
+  void theTablesOfBothPartsAreJudged() {
+    History history = History.inMemory();
+    History ledger = history.part("s3-transactions");
+    ledger.ok(ledger.invoke("final", 0, TransactionCheck.FINAL, "0", ""), "");
+    History keys = history.part("s3-compaction");
+    keys.ok(keys.invoke("final", 0, CompactionCheck.FINAL, "table-0", ""), "");
+
+    assertThat(workload.check(history.events()))
+        .filteredOn(finding -> finding.rule().equals("table unread"))
+        .extracting(Finding::key)
+        .containsExactly("s3-transactions: 0", "s3-compaction: table-0");
   }
 
   /// The checkers of compaction and of the mirror read the same functions.
