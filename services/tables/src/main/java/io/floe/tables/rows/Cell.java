@@ -109,6 +109,8 @@ interface Cell {
         };
   }
 
+  /// Converts a struct's fields in place.
+  ///
   /// @param cells for the first fields; the others have no column
   /// @param indexes for each column, the index of its field, or -1
   @SuppressWarnings({"unchecked", "ReferenceEquality"})

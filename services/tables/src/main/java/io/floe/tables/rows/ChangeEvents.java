@@ -22,9 +22,11 @@ final class ChangeEvents {
     Object value = event.shape().decode(event.value(), budget);
     Shaped op = field(shape, value, "op");
     Object code = op.shape().decode(op.value(), budget);
-    if (!((code instanceof JsonNode node ? node.textValue() : code) instanceof String operation)) {
+    Object text = code instanceof JsonNode node ? node.textValue() : code;
+    if (text == null) {
       throw new InvalidValue("it is not a Debezium change event, because it has no op");
     }
+    String operation = text.toString();
     return switch (operation) {
       case "c", "r", "u" -> {
         Shaped after = field(shape, value, "after");
