@@ -73,7 +73,7 @@ final class TableTask {
     if (isRoundDue(view)) {
       isFlushWanted = false;
       roundNanos = nanoTime.getAsLong();
-      if (lastView instanceof TableView last && !last.isEnabled()) {
+      if (wasOff()) {
         caughtUpNanos = roundNanos;
       }
       lastView = view;
@@ -159,19 +159,25 @@ final class TableTask {
   }
 
   List<Long> ends() {
-    return worker instanceof TableWorker known ? known.ends() : List.of();
+    TableWorker known = worker;
+    return known == null ? List.of() : known.ends();
+  }
+
+  private boolean wasOff() {
+    TableView last = lastView;
+    return last != null && !last.isEnabled();
   }
 
   TableCalls.Report report() {
     TableException round = roundProblem;
     TableException upkeep = upkeepProblem;
     String problem = upkeep == null ? null : "its maintenance fails: " + upkeep.getMessage();
-    boolean wasOff = lastView instanceof TableView last && !last.isEnabled();
+    TableWorker known = worker;
     return new TableCalls.Report(
         name,
         round == null ? problem : round.getMessage(),
         round != null && TableFailures.isStop(round),
-        wasOff ? 0 : TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - caughtUpNanos),
-        worker instanceof TableWorker known ? known.committed() : null);
+        wasOff() ? 0 : TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - caughtUpNanos),
+        known == null ? null : known.committed());
   }
 }

@@ -33,7 +33,7 @@ record Maintenance(TableVersion table) {
     long firstDay =
         TimeUnit.MILLISECONDS.toDays(table.context.host().nowMillis() - retentionMillis);
     List<LiveFile> old =
-        files.stream().filter(file -> file.day() instanceof Integer day && day < firstDay).toList();
+        files.stream().filter(file -> file.day() != null && file.day() < firstDay).toList();
     if (old.isEmpty()) {
       return false;
     }
