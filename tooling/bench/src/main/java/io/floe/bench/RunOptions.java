@@ -46,8 +46,15 @@ public final class RunOptions {
       description = "More JVM flags for Floe's node, for example to profile it.")
   String nodeFlags = "";
 
+  private int usualRounds = ROUNDS;
+
+  /// For a benchmark whose rounds are long. Its help must name the number.
+  public void setUsualRounds(int count) {
+    usualRounds = count;
+  }
+
   public int rounds() {
-    return rounds > 0 ? rounds : isQuick ? ROUNDS_QUICK : ROUNDS;
+    return rounds > 0 ? rounds : isQuick ? ROUNDS_QUICK : usualRounds;
   }
 
   public boolean hasRounds() {

@@ -303,7 +303,7 @@ public final class BenchMain implements Runnable {
       name = "tables",
       mixinStandardHelpOptions = true,
       description =
-          "Tables: CPU beside Iceberg's Connect sink, visibility, files, heap, and the cost to producers.")
+          "Tables: CPU beside Iceberg's Connect sink, visibility, files, heap, and the cost to producers. Three rounds by default.")
   static final class Tables extends Subcommand {
     @Mixin TableBenchmark.Parts parts;
 
@@ -313,6 +313,7 @@ public final class BenchMain implements Runnable {
 
     private Tables(TableBenchmark.Parts parts) {
       super("tables", context -> TableBenchmark.run(context, parts));
+      options.setUsualRounds(3);
       this.parts = parts;
     }
   }

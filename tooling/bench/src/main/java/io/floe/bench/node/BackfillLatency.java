@@ -39,7 +39,7 @@ final class BackfillLatency {
   static void measure(TableRun run, FloeServer node) throws IOException, InterruptedException {
     try (TableTopic backlog = new TableTopic(node, "backlog", Map.of());
         TableTopic live = new TableTopic(node, "live", Map.of("linger.ms", 0))) {
-      new BackfillLatency(backlog, live, run.size(600_000)).compare(run);
+      new BackfillLatency(backlog, live, run.size(400_000)).compare(run);
       backlog.delete();
     }
   }

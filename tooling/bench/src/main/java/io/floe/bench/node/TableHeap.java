@@ -27,7 +27,7 @@ final class TableHeap {
 
   static void measure(TableRun run, FloeServer node) throws IOException, InterruptedException {
     var heap = new TableHeap(run, node);
-    heap.compare("append", run.size(300_000));
+    heap.compare("append", run.size(200_000));
     // The smaller backfill already fills a round.
     heap.compare("upsert", run.size(500_000));
   }
