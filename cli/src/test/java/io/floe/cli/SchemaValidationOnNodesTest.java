@@ -20,7 +20,7 @@ import io.floe.model.security.AclOperation;
 import io.floe.model.security.PatternType;
 import io.floe.model.security.Permission;
 import io.floe.model.security.ResourceType;
-import io.floe.schemas.registry.SchemaGuids;
+import io.floe.schemas.SchemaGuids;
 import io.floe.testsupport.Waits;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -6,7 +6,6 @@ import io.floe.model.schema.SchemaState;
 import io.floe.model.schema.StoredSchema;
 import io.floe.model.schema.SubjectVersion;
 import io.floe.model.schema.ValueChecks;
-import io.floe.schemas.registry.SchemaGuids;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Map;

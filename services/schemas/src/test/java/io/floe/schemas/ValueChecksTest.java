@@ -17,7 +17,6 @@ import io.floe.model.schema.SchemaChange;
 import io.floe.model.schema.SchemaFormat;
 import io.floe.model.schema.SchemaState;
 import io.floe.model.schema.ValueChecks;
-import io.floe.schemas.registry.SchemaGuids;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.time.Duration;

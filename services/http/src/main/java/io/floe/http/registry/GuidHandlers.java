@@ -4,7 +4,7 @@ import io.floe.http.rest.Problem;
 import io.floe.model.schema.SchemaRefusal;
 import io.floe.model.schema.SchemaRefusal.Cause;
 import io.floe.model.schema.SchemaState;
-import io.floe.schemas.registry.SchemaGuids;
+import io.floe.schemas.SchemaGuids;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

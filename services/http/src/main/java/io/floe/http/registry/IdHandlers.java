@@ -4,7 +4,7 @@ import io.floe.model.schema.SchemaRules;
 import io.floe.model.schema.SchemaState;
 import io.floe.model.schema.SubjectVersion;
 import io.floe.model.security.AclOperation;
-import io.floe.schemas.registry.Versions;
+import io.floe.schemas.Versions;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;

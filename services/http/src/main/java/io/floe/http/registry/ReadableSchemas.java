@@ -6,7 +6,7 @@ import io.floe.model.schema.SchemaState;
 import io.floe.model.schema.StoredSchema;
 import io.floe.schemas.ParsedSchema;
 import io.floe.schemas.RecordDecoder;
-import io.floe.schemas.registry.Versions;
+import io.floe.schemas.Versions;
 import java.util.List;
 import java.util.UUID;
 

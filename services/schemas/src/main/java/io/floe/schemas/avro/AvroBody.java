@@ -8,7 +8,7 @@ import io.floe.schemas.format.JsonText;
 import io.floe.schemas.format.Messages;
 import io.floe.schemas.format.Progress;
 import io.floe.schemas.format.SchemaBody;
-import io.floe.schemas.shape.ShapeReader;
+import io.floe.schemas.format.ShapeReader;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,10 +1,10 @@
 package io.floe.schemas.avro;
 
+import io.floe.schemas.format.Shape;
+import io.floe.schemas.format.Shape.Scalar;
+import io.floe.schemas.format.ShapeReader;
+import io.floe.schemas.format.Shaped;
 import io.floe.schemas.shape.Conversions;
-import io.floe.schemas.shape.Shape;
-import io.floe.schemas.shape.Shape.Scalar;
-import io.floe.schemas.shape.ShapeReader;
-import io.floe.schemas.shape.Shaped;
 import java.nio.ByteBuffer;
 import java.util.IdentityHashMap;
 import java.util.List;

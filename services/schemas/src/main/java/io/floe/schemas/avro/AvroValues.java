@@ -1,8 +1,8 @@
 package io.floe.schemas.avro;
 
 import io.floe.schemas.format.InvalidValue;
+import io.floe.schemas.format.ValueBudget;
 import io.floe.schemas.shape.Conversions;
-import io.floe.schemas.shape.ValueBudget;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

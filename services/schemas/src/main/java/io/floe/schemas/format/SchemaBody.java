@@ -2,7 +2,6 @@ package io.floe.schemas.format;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.floe.schemas.shape.ShapeReader;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

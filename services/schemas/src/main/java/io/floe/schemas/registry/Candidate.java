@@ -12,6 +12,7 @@ import io.floe.model.schema.Subject;
 import io.floe.schemas.ParsedSchema;
 import io.floe.schemas.SchemaCache;
 import io.floe.schemas.SchemaDefinition;
+import io.floe.schemas.Versions;
 import io.floe.schemas.format.MessageIndexes;
 import io.floe.schemas.format.Messages;
 import io.floe.schemas.protobuf.ProtobufBody.Origin;

@@ -8,6 +8,7 @@ import io.floe.model.schema.StoredSchema;
 import io.floe.model.schema.SubjectVersion;
 import io.floe.schemas.ParsedSchema;
 import io.floe.schemas.SchemaDefinition;
+import io.floe.schemas.SchemaGuids;
 import io.floe.schemas.SchemaResolver;
 import io.floe.schemas.format.Messages;
 import io.floe.schemas.registry.ImportPlan.KnownId;

@@ -10,6 +10,8 @@ import io.floe.model.schema.Subject;
 import io.floe.schemas.ParsedSchema;
 import io.floe.schemas.SchemaCache;
 import io.floe.schemas.SchemaDefinition;
+import io.floe.schemas.SchemaGuids;
+import io.floe.schemas.Versions;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;

@@ -3,6 +3,7 @@ package io.floe.schemas.shape;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.floe.schemas.format.InvalidValue;
 import io.floe.schemas.format.Messages;
+import io.floe.schemas.format.Shape;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -14,6 +14,7 @@ import io.floe.schemas.format.FormatLimits;
 import io.floe.schemas.format.InvalidValue;
 import io.floe.schemas.format.JsonText;
 import io.floe.schemas.format.Messages;
+import io.floe.schemas.format.ValueBudget;
 import java.io.IOException;
 
 /// Parses the JSON of records within a budget. It accepts `NaN` and `Infinity`, as Python writes

@@ -1,4 +1,4 @@
-/// Types and typed values that are independent of a schema's format.
+/// Converts the typed values of every format, and those of Connect.
 @NullMarked
 package io.floe.schemas.shape;
 

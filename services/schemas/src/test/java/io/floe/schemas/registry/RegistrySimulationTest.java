@@ -16,6 +16,7 @@ import io.floe.model.schema.StoredSchema;
 import io.floe.model.schema.Subject;
 import io.floe.model.schema.SubjectVersion;
 import io.floe.schemas.SchemaCache;
+import io.floe.schemas.Versions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

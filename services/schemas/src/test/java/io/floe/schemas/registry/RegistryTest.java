@@ -19,6 +19,7 @@ import io.floe.model.schema.Subject;
 import io.floe.model.schema.SubjectVersion;
 import io.floe.schemas.SchemaCache;
 import io.floe.schemas.SchemaDefinition;
+import io.floe.schemas.Versions;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.floe.model.schema.SchemaFormat;
 import io.floe.model.schema.SchemaReference;
 import io.floe.model.schema.SubjectVersion;
 import io.floe.schemas.Examples;
+import io.floe.schemas.SchemaGuids;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

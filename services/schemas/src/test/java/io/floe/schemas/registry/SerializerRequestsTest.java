@@ -7,6 +7,7 @@ import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.schema.RegistrySettings;
 import io.floe.model.schema.SchemaFormat;
 import io.floe.model.schema.SchemaReference;
+import io.floe.schemas.Versions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

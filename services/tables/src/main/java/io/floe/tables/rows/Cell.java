@@ -2,10 +2,10 @@ package io.floe.tables.rows;
 
 import io.floe.schemas.format.InvalidValue;
 import io.floe.schemas.format.Messages;
-import io.floe.schemas.shape.Shape;
+import io.floe.schemas.format.Shape;
+import io.floe.schemas.format.Shaped;
+import io.floe.schemas.format.ValueBudget;
 import io.floe.schemas.shape.ShapeJson;
-import io.floe.schemas.shape.Shaped;
-import io.floe.schemas.shape.ValueBudget;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.floe.tables.rows;
 
-import io.floe.schemas.shape.Shape;
-import io.floe.schemas.shape.Shape.Scalar;
-import io.floe.schemas.shape.Shaped;
+import io.floe.schemas.format.Shape;
+import io.floe.schemas.format.Shape.Scalar;
+import io.floe.schemas.format.Shaped;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

@@ -8,7 +8,7 @@ import io.floe.model.schema.SchemaFormat;
 import io.floe.model.schema.SchemaState;
 import io.floe.model.table.TableMode;
 import io.floe.schemas.RecordDecoder;
-import io.floe.schemas.registry.SchemaGuids;
+import io.floe.schemas.SchemaGuids;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;

@@ -1,7 +1,4 @@
-package io.floe.schemas.shape;
-
-import io.floe.schemas.format.FormatLimits;
-import io.floe.schemas.format.InvalidValue;
+package io.floe.schemas.format;
 
 /// Bounds the memory and time that one record takes. A few bytes can stand for 2^60 nulls, or
 /// repeat a long name from the schema.
@@ -39,7 +36,7 @@ public final class ValueBudget {
     return text;
   }
 
-  int charsLeft() {
+  public int charsLeft() {
     return (int) (charsMax - chars);
   }
 

@@ -1,4 +1,4 @@
-package io.floe.schemas.registry;
+package io.floe.schemas;
 
 import io.floe.model.schema.SchemaRefusal;
 import io.floe.model.schema.SchemaRefusal.Cause;

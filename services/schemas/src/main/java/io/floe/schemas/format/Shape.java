@@ -1,7 +1,5 @@
-package io.floe.schemas.shape;
+package io.floe.schemas.format;
 
-import io.floe.schemas.format.InvalidValue;
-import io.floe.schemas.format.Messages;
 import java.time.DateTimeException;
 import java.util.Arrays;
 import java.util.List;

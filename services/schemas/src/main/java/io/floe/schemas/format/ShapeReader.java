@@ -1,4 +1,4 @@
-package io.floe.schemas.shape;
+package io.floe.schemas.format;
 
 /// Reads the records of one schema as typed values. Records of one type share one [Shape] instance.
 ///

@@ -1,4 +1,4 @@
-package io.floe.schemas.shape;
+package io.floe.schemas.format;
 
 import org.jspecify.annotations.Nullable;
 

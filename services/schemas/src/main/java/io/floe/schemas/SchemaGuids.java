@@ -1,4 +1,4 @@
-package io.floe.schemas.registry;
+package io.floe.schemas;
 
 import io.floe.model.schema.SchemaReference;
 import io.floe.model.schema.SchemaRefusal;
