@@ -27,7 +27,7 @@ registry = SchemaRegistryClient({"url": url})
 
 
 def avro():
-    """Version 2 widens id and weight, changes the type of code, adds a nested field and drops the rest."""
+    """Version 2 widens id and weight, changes the type of code, adds nested fields and drops the rest."""
 
     def record(name, **types):
         fields = [{"name": field, "type": kind} for field, kind in types.items()]
@@ -37,9 +37,17 @@ def avro():
         return ["null", {"type": kind} | more]
 
     if is_evolved:
-        place = record("Place", city="string", zip="int")
-        schema = record("Order", id="long", weight=["null", "double"], code=["null", "string"], place=["null", place])
-        values = [{"id": 2**40, "weight": 0.1, "code": "A7", "place": {"city": "Oslo", "zip": 150}}, {"id": 4}]
+        schema = record(
+            "Order",
+            id="long",
+            weight=["null", "double"],
+            code=["null", "string"],
+            place=["null", record("Place", city="string", zip="int")],
+            lines=optional("array", items=record("Line", sku="string", count="int")),
+        )
+        full = {"id": 2**40, "weight": 0.1, "code": "A7", "place": {"city": "Oslo", "zip": 150}}
+        # Every record has lines, because pyiceberg 0.12 reads a null list of structs as an empty one.
+        values = [full | {"lines": [{"sku": "c", "count": 2}]}, {"id": 4, "lines": []}]
     else:
         schema = record(
             "Order",
