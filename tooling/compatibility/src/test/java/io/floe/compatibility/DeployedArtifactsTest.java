@@ -25,12 +25,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 final class DeployedArtifactsTest {
   private static final List<String> OFFERED =
-      List.of("floe-streams", "floe-client", "floe-gateway", "floe-embedded", "floe-journal");
+      List.of(
+          "floe-streams",
+          "floe-client",
+          "floe-gateway",
+          "floe-embedded",
+          "floe-journal",
+          "floe-schemas");
 
   private static final List<String> SHIPPED =
       List.of(
           ("actors admin-client api cli client consensus embedded gateway http journal model server"
-                  + " mirror s3 schemas security storage storage-io streams transport")
+                  + " mirror s3 schemas security storage storage-io streams tables transport")
               .split(" ", -1));
 
   @TempDir private static Path directory;

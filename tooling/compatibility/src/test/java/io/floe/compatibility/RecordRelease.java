@@ -20,6 +20,7 @@ public final class RecordRelease {
   static final String THREE_KILLED = "three-nodes-killed.zip";
   static final String TIERED_NODE = "tiered-node.zip";
   static final String MIRROR_NODES = "mirror-nodes.zip";
+  static final String TABLE_NODE = "table-node.zip";
   static final String EMBEDDED_CLOSED = "embedded-log-closed.zip";
   static final String EMBEDDED_UNCLOSED = "embedded-log-unclosed.zip";
   static final String JOURNAL = "journal.zip";
@@ -107,6 +108,9 @@ public final class RecordRelease {
     }
     if (FeatureLevels.highest() >= 10) {
       record(MIRROR_NODES, MirrorFixture::write);
+    }
+    if (TableFixture.isSupported()) {
+      record(TABLE_NODE, TableFixture::write);
     }
   }
 
