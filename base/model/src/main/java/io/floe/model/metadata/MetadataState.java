@@ -6,7 +6,6 @@ import io.floe.model.TopicId;
 import io.floe.model.mirror.MirrorState;
 import io.floe.model.schema.SchemaState;
 import io.floe.model.security.SecurityState;
-import io.floe.model.table.TableState;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;

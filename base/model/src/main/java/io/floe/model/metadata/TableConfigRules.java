@@ -2,7 +2,6 @@ package io.floe.model.metadata;
 
 import io.floe.model.table.TableMode;
 import io.floe.model.table.TableRecord;
-import io.floe.model.table.TableState;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

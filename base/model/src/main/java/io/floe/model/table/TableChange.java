@@ -3,7 +3,7 @@ package io.floe.model.table;
 import io.floe.model.TopicId;
 import java.util.List;
 
-/// A change of [TableState]. One with a `version` is refused unless the table still has it.
+/// A change of a table. One with a `version` is refused unless the table still has it.
 ///
 /// Errors: `IllegalArgumentException` for a URL or offsets that the metadata cannot hold.
 public sealed interface TableChange {

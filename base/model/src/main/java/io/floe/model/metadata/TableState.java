@@ -1,7 +1,6 @@
-package io.floe.model.table;
+package io.floe.model.metadata;
 
-import io.floe.model.metadata.TableConfigs;
-import io.floe.model.metadata.TopicRecord;
+import io.floe.model.table.TableRecord;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
