@@ -78,8 +78,7 @@ final class TransactionalTableMultiJvmTest {
         cluster.probe().awaitProgress();
         cluster.outlive(cluster.worker());
         outliveStoreOutage(producer);
-        cluster.nodes().kill(cluster.worker() % 3 + 1);
-        cluster.probe().awaitProgress();
+        cluster.outlive(cluster.worker() % 3 + 1);
       }
       // It begins only when the markers of the others are written, and stays open.
       var _ = producer.begin();
