@@ -61,7 +61,8 @@ public record ParquetFiles(TableMetadata table, FileIO io) {
       return Parquet.writeData(output(".parquet"))
           .schema(schema)
           .setAll(SETTINGS)
-          .createWriterFunc(InternalWriter::createWriter)
+          .createWriterFunc(
+              type -> new ArrayBackedWriter(InternalWriter.createWriter(schema, type)))
           .withSpec(spec)
           .withPartition(partition)
           .build();
