@@ -61,17 +61,20 @@ final class TopicSettingsOnANodeTest {
   private static Server server;
   private static ActorSystem<?> system;
   private static ClusterConnection cluster;
+  private static ClientLog member;
 
   @BeforeAll
   static void startNode() {
     nodes = InProcessCluster.startAlone("floe.walrus.listen = \"127.0.0.1:0\"");
     server = nodes.server(1);
     system = server.node().system();
+    member = ClientSettings.member(system);
     cluster = ClusterConnection.connect(String.valueOf(server.listeners().kafka()));
   }
 
   @AfterAll
   static void stopNode() {
+    member.close();
     cluster.close();
     nodes.close();
   }
@@ -87,7 +90,6 @@ final class TopicSettingsOnANodeTest {
             Map.of("message.timestamp.type", "LogAppendTime", "compression.type", "zstd"));
     long before = System.currentTimeMillis();
     long byKafka = writeWithKafka();
-    ClientLog member = ClientSettings.member(system);
     long inNode = writeWithStreams(member, "in node");
     long remote;
     try (ClientLog log =

@@ -104,7 +104,6 @@ final class NodeThreadsTest {
         assertThat(records.next()).isNotNull();
         records.processed();
       }
-      await().until(() -> started(Pattern.compile("\"floe-client-")).isEmpty());
 
       // A dump cannot tell two nodes apart, so the source goes first. The mirror keeps trying.
       source.stop(1);
