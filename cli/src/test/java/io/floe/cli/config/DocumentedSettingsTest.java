@@ -24,6 +24,11 @@ final class DocumentedSettingsTest {
       Pattern.compile("(?:(?<![\\w./-])|(?<=-D))floe(\\.[a-z][\\w-]*)+");
   private static final Pattern FILE_OR_HOST =
       Pattern.compile("floe\\.(conf|env|service|bash|example\\.com|\\w+\\.svc.*)");
+
+  /// The tables of the examples, and the properties of a catalog's profile.
+  private static final List<String> OF_ICEBERG =
+      List.of("floe.clicks", "floe.orders", "floe.namespace", "floe.maintenance");
+
   private static final Pattern VARIABLE = Pattern.compile("FLOE_SET_[A-Z][A-Z0-9_]*");
   private static final String EXAMPLE_OF_A_MISTAKE = "floe.store.oi";
   private static final KnownKeys KNOWN = new KnownKeys();
@@ -118,6 +123,7 @@ final class DocumentedSettingsTest {
                 QueueConfig.BACKOFF,
                 QueueConfig.BACKOFF_MAX)
             .contains(key)
+        || OF_ICEBERG.contains(key)
         || FILE_OR_HOST.matcher(key).matches();
   }
 

@@ -43,7 +43,7 @@ final class SecretsTest {
     // Its only valid value is aws-default, but it is where a key would be put by mistake.
     assertThat(secretByName)
         .as("a node has no secret in a setting")
-        .containsExactly("floe.tiering.s3.credentials");
+        .containsExactly("floe.tables.s3.credentials", "floe.tiering.s3.credentials");
     assertThat(Secrets.isSecretName("floe.security.first-user.password-file")).isFalse();
     assertThat(Secrets.isSecretName("floe.client.security.credentials.password")).isTrue();
   }
