@@ -95,8 +95,10 @@ final class RollingUpgradeMultiJvmTest {
           .contains("feature level 1\n", "node 2 supports only feature level 1");
       assertThat(refusalOfTheNodes(cluster)).contains("node 2 supports only feature level 1");
       replace(cluster, load, 2, today);
-      rollBackAfterCrash(cluster, load, 2, old);
-      replace(cluster, load, 2, today);
+      rollBackAll(cluster, load, old);
+      for (int node : List.of(1, 3, 2)) {
+        replace(cluster, load, node, today);
+      }
 
       assertThat(floe(cluster, "doctor").out()).contains("every node supports level " + HIGHEST);
       Commands.Result finalized = floe(cluster, "cluster", "upgrade", "finalize", "--yes").ok();
@@ -135,7 +137,7 @@ final class RollingUpgradeMultiJvmTest {
 
   @ParameterizedTest
   @CsvSource({"V0_2_0, 5", "V0_3_0, 10"})
-  void upgradesALaterReleaseUnderLoadAndRollsAKilledNodeBack(Release release, int level)
+  void upgradesALaterReleaseUnderLoadRollsItBackAndFinalizes(Release release, int level)
       throws Exception {
     Path old = release.launcher();
     Path today = Launcher.find();
@@ -149,7 +151,9 @@ final class RollingUpgradeMultiJvmTest {
       load.awaitAcknowledged(PROGRESS, READY_LIMIT);
       replace(cluster, load, 2, today);
       replace(cluster, load, 3, today);
-      rollBackAfterCrash(cluster, load, 2, old);
+      replace(cluster, load, 1, today);
+      rollBackAll(cluster, load, old);
+      replace(cluster, load, 3, today);
       replace(cluster, load, 1, today);
       if (level < HIGHEST) {
         assertThat(floe(cluster, "cluster", "upgrade", "finalize", "--yes").err())
@@ -201,6 +205,14 @@ final class RollingUpgradeMultiJvmTest {
     cluster.launch(node).awaitReady(READY_LIMIT);
     load.awaitAcknowledged(PROGRESS, READY_LIMIT);
     System.out.println("node " + node + " runs " + launcher);
+  }
+
+  /// Afterwards the old release alone must lead the metadata and serve every record.
+  private static void rollBackAll(TestCluster cluster, Workload.Running load, Path old)
+      throws IOException, InterruptedException {
+    rollBackAfterCrash(cluster, load, 2, old);
+    replace(cluster, load, 3, old);
+    replace(cluster, load, 1, old);
   }
 
   /// A killed node leaves records in its journal, which the old release must be able to recover.
