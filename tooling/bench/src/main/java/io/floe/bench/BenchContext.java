@@ -14,4 +14,9 @@ public record BenchContext(
     Path home,
     ScratchDirectory scratch,
     Machine machine,
-    Progress progress) {}
+    Progress progress) {
+
+  public QuietRounds quietRounds() {
+    return new QuietRounds(progress, options.isQuick() ? 1 : 3);
+  }
+}

@@ -27,6 +27,7 @@ import io.floe.bench.node.StartBenchmark;
 import io.floe.bench.node.StreamBenchmark;
 import io.floe.bench.node.TableBenchmark;
 import io.floe.bench.node.TransactionBenchmark;
+import io.floe.bench.node.WarmUp;
 import io.floe.bench.report.Machine;
 import io.floe.bench.report.Report;
 import io.floe.bench.report.Table;
@@ -246,8 +247,15 @@ public final class BenchMain implements Runnable {
       mixinStandardHelpOptions = true,
       description = "Offset commits on one node and on three. Floe and Kafka 4.4.")
   static final class Commits extends Subcommand {
+    @Mixin WarmUp warmUp;
+
     Commits() {
-      super("commits", CommitBenchmark::run);
+      this(new WarmUp());
+    }
+
+    private Commits(WarmUp warmUp) {
+      super("commits", context -> CommitBenchmark.run(context, warmUp));
+      this.warmUp = warmUp;
     }
   }
 
@@ -256,8 +264,15 @@ public final class BenchMain implements Runnable {
       mixinStandardHelpOptions = true,
       description = "Transactions and committed reads on three nodes. Floe and Kafka 4.4.")
   static final class Transactions extends Subcommand {
+    @Mixin WarmUp warmUp;
+
     Transactions() {
-      super("transactions", TransactionBenchmark::run);
+      this(new WarmUp());
+    }
+
+    private Transactions(WarmUp warmUp) {
+      super("transactions", context -> TransactionBenchmark.run(context, warmUp));
+      this.warmUp = warmUp;
     }
   }
 

@@ -8,7 +8,6 @@ import io.floe.bench.report.Ratio;
 import io.floe.bench.report.Ratio.Direction;
 import io.floe.bench.report.Report;
 import io.floe.bench.report.RoundLog;
-import io.floe.bench.report.Series;
 import io.floe.embedded.Sync;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -104,21 +103,30 @@ public final class EmbeddedBenchmark {
     FlushProbe.Result probe = FlushProbe.run(context.scratch().path());
     log.add(workload, "flush probe", "p50 µs", probe.p50Micros());
     log.add(workload, "flush probe", "p99 µs", probe.p99Micros());
-    OtherLoad others = OtherLoad.begin();
-    if (round % 2 == 0) {
-      measureWalrus(batch, window);
-    }
-    for (Library library : order) {
-      context.progress().step("round %d: %s, %s".formatted(round + 1, library.name(), workload));
-      Contender.Result result = append(library, batch, window);
-      log.add(workload, library.name(), "records/s", result.perSecond() * batch);
-      log.add(workload, library.name(), "p50 µs", result.micros(50));
-      log.add(workload, library.name(), "p99 µs", result.micros(99));
-    }
-    if (round % 2 == 1) {
-      measureWalrus(batch, window);
-    }
-    log.add(workload, Series.OTHERS, "CPU % of a core", others.percentSinceBegin());
+    context
+        .quietRounds()
+        .run(
+            log,
+            workload,
+            () -> {
+              OtherLoad others = OtherLoad.begin();
+              if (round % 2 == 0) {
+                measureWalrus(batch, window);
+              }
+              for (Library library : order) {
+                context
+                    .progress()
+                    .step("round %d: %s, %s".formatted(round + 1, library.name(), workload));
+                Contender.Result result = append(library, batch, window);
+                log.add(workload, library.name(), "records/s", result.perSecond() * batch);
+                log.add(workload, library.name(), "p50 µs", result.micros(50));
+                log.add(workload, library.name(), "p99 µs", result.micros(99));
+              }
+              if (round % 2 == 1) {
+                measureWalrus(batch, window);
+              }
+              return others.percentSinceBegin();
+            });
   }
 
   private void measureWalrus(int batch, Contender.Window window)

@@ -92,15 +92,24 @@ public final class EngineBenchmark {
     FlushProbe.Result probe = FlushProbe.run(context.scratch().path());
     log.add(workload, "flush probe", "p50 µs", probe.p50Micros());
     log.add(workload, "flush probe", "p99 µs", probe.p99Micros());
-    OtherLoad others = OtherLoad.begin();
-    for (Contender contender : order) {
-      context.progress().step("round %d: %s, %s".formatted(round + 1, contender.name(), workload));
-      Contender.Result result = contender.run(lanes, window);
-      log.add(workload, contender.name(), "appends/s", result.perSecond());
-      log.add(workload, contender.name(), "p50 µs", result.micros(50));
-      log.add(workload, contender.name(), "p99 µs", result.micros(99));
-    }
-    log.add(workload, Series.OTHERS, "CPU % of a core", others.percentSinceBegin());
+    context
+        .quietRounds()
+        .run(
+            log,
+            workload,
+            () -> {
+              OtherLoad others = OtherLoad.begin();
+              for (Contender contender : order) {
+                context
+                    .progress()
+                    .step("round %d: %s, %s".formatted(round + 1, contender.name(), workload));
+                Contender.Result result = contender.run(lanes, window);
+                log.add(workload, contender.name(), "appends/s", result.perSecond());
+                log.add(workload, contender.name(), "p50 µs", result.micros(50));
+                log.add(workload, contender.name(), "p99 µs", result.micros(99));
+              }
+              return others.percentSinceBegin();
+            });
   }
 
   private static String title(int lanes) {

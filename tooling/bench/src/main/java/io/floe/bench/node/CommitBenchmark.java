@@ -8,7 +8,6 @@ import io.floe.bench.report.Ratio;
 import io.floe.bench.report.Ratio.Direction;
 import io.floe.bench.report.Report;
 import io.floe.bench.report.RoundLog;
-import io.floe.bench.report.Series;
 import io.floe.model.metadata.TopicNames;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,22 +30,25 @@ public final class CommitBenchmark {
   private static final List<Integer> CONSUMERS = List.of(16, 64);
   private static final int SECONDS = 3;
   private static final Duration LEAD = Duration.ofSeconds(1);
-
-  /// For each node: their compilers share the processors.
-  private static final Duration WARM_UP = Duration.ofSeconds(40);
+  private static final Duration WARM_UP_STEP = Duration.ofSeconds(15);
 
   private final BenchContext context;
+  private final WarmUp warmUp;
+  private final List<String> notes = new ArrayList<>();
   private final RoundLog log = new RoundLog();
 
   /// @param target with the configs of the internal topic of offsets
   private record Contender(Target target, Committers committers) {}
 
-  private CommitBenchmark(BenchContext context) {
+  private CommitBenchmark(BenchContext context, WarmUp warmUp) {
     this.context = context;
+    this.warmUp = warmUp;
   }
 
-  public static Report run(BenchContext context) throws IOException, InterruptedException {
-    CommitBenchmark benchmark = new CommitBenchmark(context);
+  public static Report run(BenchContext context, WarmUp warmUp)
+      throws IOException, InterruptedException {
+    warmUp.check();
+    CommitBenchmark benchmark = new CommitBenchmark(context, warmUp);
     for (int nodes : NODES) {
       benchmark.measure(nodes);
     }
@@ -83,16 +85,23 @@ public final class CommitBenchmark {
     }
   }
 
-  private void warmUp(Server server, Committers committers, int nodes) throws InterruptedException {
-    context.progress().step("warm-up: " + server.name());
+  private void warmUp(Server server, Committers committers, int nodes)
+      throws IOException, InterruptedException {
     new Target(server.name(), server, Map.of()).createTopic(TOPIC, 1);
-    Duration lead = context.options().isQuick() ? LEAD : WARM_UP.multipliedBy(nodes);
     // All of them connect; few leave the compilers more of the processors.
     committers.commit(CONSUMERS.getLast(), LEAD, Duration.ZERO);
-    committers.commit(CONSUMERS.getFirst(), lead, Duration.ZERO);
+    WarmUp.Pass pass = () -> committers.commit(CONSUMERS.getFirst(), WARM_UP_STEP, Duration.ZERO);
+    warmUp.run(context, server.name() + ", " + cluster(nodes), server, pass).ifPresent(notes::add);
   }
 
   private void round(List<Contender> order, int nodes, int round, RoundLog into)
+      throws IOException, InterruptedException {
+    String first = workload(nodes, CONSUMERS.getFirst());
+    context.quietRounds().run(into, first, () -> attempt(order, nodes, round, into));
+    into.add(first, "flush probe", "p50 µs", FlushProbe.run(context.scratch().path()).p50Micros());
+  }
+
+  private double attempt(List<Contender> order, int nodes, int round, RoundLog into)
       throws IOException, InterruptedException {
     int seconds = context.options().seconds(SECONDS);
     OtherLoad others = OtherLoad.begin();
@@ -110,9 +119,7 @@ public final class CommitBenchmark {
       }
       PageCache.writeBack(context.scratch().path());
     }
-    String first = workload(nodes, CONSUMERS.getFirst());
-    into.add(first, Series.OTHERS, "CPU % of a core", others.percentSinceBegin());
-    into.add(first, "flush probe", "p50 µs", FlushProbe.run(context.scratch().path()).p50Micros());
+    return others.percentSinceBegin();
   }
 
   private static String cluster(int nodes) {
@@ -140,12 +147,13 @@ public final class CommitBenchmark {
     }
     return new Report(
         "commits",
-        context.command(),
+        context.command() + warmUp.asArgument(),
         !context.options().isQuick(),
         context.machine(),
         Map.of("commits", "commitSync, a group for each consumer, all consumers in one JVM"),
         log.series(),
         ratios,
-        List.of());
+        List.of(),
+        notes);
   }
 }

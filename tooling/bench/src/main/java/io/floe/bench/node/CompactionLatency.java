@@ -9,7 +9,6 @@ import io.floe.bench.BenchException;
 import io.floe.bench.OtherLoad;
 import io.floe.bench.report.Ratio;
 import io.floe.bench.report.RoundLog;
-import io.floe.bench.report.Series;
 import io.floe.model.SegmentId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -122,12 +121,20 @@ final class CompactionLatency {
       }
       for (int round = 0; round < context.options().rounds(); round++) {
         context.progress().step("latency: round " + (round + 1));
-        OtherLoad others = OtherLoad.begin();
-        for (String name : round % 2 == 0 ? List.of(WITHOUT, WITH) : List.of(WITH, WITHOUT)) {
-          add(log, name, name.equals(WITH) ? duringPass() : withoutPass());
-        }
-        log.add(WORKLOAD, WITH, "seconds", passNanos / 1e9);
-        log.add(WORKLOAD, Series.OTHERS, "CPU % of a core", others.percentSinceBegin());
+        List<String> order = round % 2 == 0 ? List.of(WITHOUT, WITH) : List.of(WITH, WITHOUT);
+        context
+            .quietRounds()
+            .run(
+                log,
+                WORKLOAD,
+                () -> {
+                  OtherLoad others = OtherLoad.begin();
+                  for (String name : order) {
+                    add(log, name, name.equals(WITH) ? duringPass() : withoutPass());
+                  }
+                  log.add(WORKLOAD, WITH, "seconds", passNanos / 1e9);
+                  return others.percentSinceBegin();
+                });
       }
     } finally {
       isStopped = true;

@@ -10,7 +10,6 @@ import io.floe.bench.OtherLoad;
 import io.floe.bench.report.Limit;
 import io.floe.bench.report.Report;
 import io.floe.bench.report.RoundLog;
-import io.floe.bench.report.Series;
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.net.Networks;
@@ -105,6 +104,7 @@ public final class FailoverBenchmark {
   private final Map<String, Integer> dead = new HashMap<>();
 
   private String network = "loopback";
+  private int topics;
 
   private FailoverBenchmark(BenchContext context) {
     this.context = context;
@@ -221,35 +221,45 @@ public final class FailoverBenchmark {
   private void rounds(Scenario scenario, FailoverCluster cluster, Fault fault)
       throws IOException, InterruptedException {
     for (int i = 0; i < context.options().rounds(); i++) {
-      startDeadNode(cluster);
-      FailoverTopic topic = new FailoverTopic(scenario + "-" + i, scenario.partitions);
-      topic.create(cluster.bootstrap(), Map.of());
-      Map<Integer, Integer> leaders = topic.awaitInSync(cluster.address(1));
-      int steadySeconds = context.options().seconds(STEADY_SECONDS);
-      int victim;
-      boolean isDead;
-      try (TimedProducer producer =
-          steadyProducer(cluster, topic, scenario.recordsPerSecond(), steadySeconds)) {
-        int metadataLeader = cluster.metadataLeader();
-        victim =
-            victim(i % 2 == 0 ? metadataLeader : FailoverCluster.next(metadataLeader), leaders);
-        List<Integer> led = ledBy(victim, leaders);
-        context
-            .progress()
-            .step(
-                "%s, round %d: node %d; node %d leads the metadata"
-                    .formatted(scenario, i + 1, victim, metadataLeader));
-        OtherLoad others = OtherLoad.begin();
-        Round round = new Round(scenario.title, cluster, topic, producer, victim, led);
-        var _ = recordWait(round, STEADY_WAIT);
-        isDead = fault.measure(round);
-        log.add(scenario.title, Series.OTHERS, "CPU % of a core", others.percentSinceBegin());
-      }
-      topic.delete(cluster.address(FailoverCluster.next(victim)));
-      if (isDead) {
-        dead.put(cluster.name(), victim);
-      }
+      int index = i;
+      context
+          .quietRounds()
+          .run(log, scenario.title, () -> attempt(scenario, cluster, fault, index));
     }
+  }
+
+  private double attempt(Scenario scenario, FailoverCluster cluster, Fault fault, int index)
+      throws IOException, InterruptedException {
+    startDeadNode(cluster);
+    FailoverTopic topic = new FailoverTopic(scenario + "-" + topics++, scenario.partitions);
+    topic.create(cluster.bootstrap(), Map.of());
+    Map<Integer, Integer> leaders = topic.awaitInSync(cluster.address(1));
+    int steadySeconds = context.options().seconds(STEADY_SECONDS);
+    int victim;
+    boolean isDead;
+    double otherPercent;
+    try (TimedProducer producer =
+        steadyProducer(cluster, topic, scenario.recordsPerSecond(), steadySeconds)) {
+      int metadataLeader = cluster.metadataLeader();
+      victim =
+          victim(index % 2 == 0 ? metadataLeader : FailoverCluster.next(metadataLeader), leaders);
+      List<Integer> led = ledBy(victim, leaders);
+      context
+          .progress()
+          .step(
+              "%s, round %d: node %d; node %d leads the metadata"
+                  .formatted(scenario, index + 1, victim, metadataLeader));
+      OtherLoad others = OtherLoad.begin();
+      Round round = new Round(scenario.title, cluster, topic, producer, victim, led);
+      var _ = recordWait(round, STEADY_WAIT);
+      isDead = fault.measure(round);
+      otherPercent = others.percentSinceBegin();
+    }
+    topic.delete(cluster.address(FailoverCluster.next(victim)));
+    if (isDead) {
+      dead.put(cluster.name(), victim);
+    }
+    return otherPercent;
   }
 
   private static List<Integer> ledBy(int node, Map<Integer, Integer> leaders) {

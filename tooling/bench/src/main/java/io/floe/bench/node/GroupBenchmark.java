@@ -96,11 +96,19 @@ public final class GroupBenchmark {
       for (int round = 0; round < context.options().rounds(); round++) {
         List<Target> order = new ArrayList<>(targets);
         Collections.rotate(order, -round);
-        OtherLoad others = OtherLoad.begin();
-        for (Target target : order) {
-          round(target, round + 1);
-        }
-        log.add(FAN_OUT, Series.OTHERS, "CPU % of a core", others.percentSinceBegin());
+        int number = round + 1;
+        context
+            .quietRounds()
+            .run(
+                log,
+                FAN_OUT,
+                () -> {
+                  OtherLoad others = OtherLoad.begin();
+                  for (Target target : order) {
+                    round(target, number);
+                  }
+                  return others.percentSinceBegin();
+                });
       }
     }
     failovers(flags);

@@ -110,9 +110,16 @@ public final class MetadataBenchmark {
       createTopics(cluster);
       context.progress().step("round " + round + ": config changes");
       changes(cluster, false);
-      OtherLoad others = OtherLoad.begin();
-      log.add(CHANGES, FLOE, "changes/s", changes(cluster, true));
-      log.add(CHANGES, Series.OTHERS, "CPU % of a core", others.percentSinceBegin());
+      context
+          .quietRounds()
+          .run(
+              log,
+              CHANGES,
+              () -> {
+                OtherLoad others = OtherLoad.begin();
+                log.add(CHANGES, FLOE, "changes/s", changes(cluster, true));
+                return others.percentSinceBegin();
+              });
       for (int kill = 1; kill <= kills; kill++) {
         context.progress().step("round " + round + ": leader killed, " + kill + " of " + kills);
         failover(cluster);

@@ -7,9 +7,12 @@ import io.floe.adminclient.ProduceLoad;
 import io.floe.adminclient.TopicDescription;
 import io.floe.bench.BenchContext;
 import io.floe.bench.BenchException;
+import io.floe.bench.OtherLoad;
 import io.floe.bench.disk.FreeSpace;
+import io.floe.bench.report.Limit;
 import io.floe.bench.report.Report;
 import io.floe.bench.report.RoundLog;
+import io.floe.bench.report.Series;
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.net.Networks;
@@ -26,6 +29,8 @@ import picocli.CommandLine.Option;
 /// memory and failover time. The counts share a cluster, and each has its own topic.
 public final class PartitionsBenchmark {
   private static final int NODES = 3;
+  private static final int FEW = 100;
+  private static final int MANY = 10_000;
   private static final int SECONDS = 5;
   private static final Duration WARM_UP_MAX = Duration.ofMinutes(3);
   private static final Duration WARM_UP_STEP = Duration.ofSeconds(10);
@@ -41,6 +46,10 @@ public final class PartitionsBenchmark {
   private static final Duration IDLE = Duration.ofSeconds(10);
   private static final double SETTLED_PERCENT = 10;
   private static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final String RATE = "records/s";
+  private static final String FIRST_RATE = "records/s in the first 10 s";
+  private static final String IDLE_CPU = "idle CPU of a node, % of a core";
+  private static final String LEADERS = "until all have leaders, s";
   private static final ProduceLoad LOAD = ServerWorkload.WIDE.load;
 
   /// What is measured.
@@ -64,7 +73,11 @@ public final class PartitionsBenchmark {
   public static Report run(BenchContext context, Options options)
       throws IOException, InterruptedException {
     PartitionsBenchmark benchmark = new PartitionsBenchmark(context);
-    benchmark.measure(options.counts.stream().sorted().distinct().toList());
+    List<Integer> counts = options.counts.stream().sorted().distinct().toList();
+    benchmark.measure(counts);
+    boolean hasTargets =
+        !context.options().isQuick() && counts.getFirst() == FEW && counts.getLast() == MANY;
+    List<Limit> limits = hasTargets ? benchmark.limits() : List.of();
     return new Report(
         "partitions",
         context.command()
@@ -76,7 +89,24 @@ public final class PartitionsBenchmark {
         Map.of("load", LOAD.toString(), "floe", FloeServer.FLAGS),
         benchmark.log.series(),
         List.of(),
-        List.of());
+        limits);
+  }
+
+  private List<Limit> limits() {
+    double warmRate = series(FEW, RATE).spread().median();
+    String kept = "rate over that with " + title(FEW);
+    String cold = "first rate over the warm rate";
+    add(title(MANY), kept, series(MANY, RATE).spread().median() / warmRate);
+    add(title(FEW), cold, series(FEW, FIRST_RATE).spread().median() / warmRate);
+    return List.of(
+        Limit.atLeast(series(MANY, kept), 0.5),
+        Limit.atLeast(series(FEW, cold), 0.5),
+        Limit.atMost(series(MANY, LEADERS), 5),
+        Limit.atMost(series(MANY, IDLE_CPU), 10));
+  }
+
+  private Series series(int partitions, String quantity) {
+    return log.get(title(partitions), FloeServer.NAME, quantity);
   }
 
   private void measure(List<Integer> counts) throws IOException, InterruptedException {
@@ -152,7 +182,7 @@ public final class PartitionsBenchmark {
               && rate <= RISE_MAX * rates.get(rates.size() - LEVEL_STEPS);
       rates.add(rate);
     } while (!isLevel && System.nanoTime() - beganNanos < WARM_UP_MAX.toNanos());
-    add(title, "records/s in the first 10 s", rates.getFirst());
+    add(title, FIRST_RATE, rates.getFirst());
     add(title, "warm-up s", (double) (System.nanoTime() - beganNanos) / 1e9);
   }
 
@@ -163,7 +193,7 @@ public final class PartitionsBenchmark {
     CpuTime before = cpuTime(cluster);
     Thread.sleep(IDLE);
     long usedNanos = cpuTime(cluster).since(before).all().toNanos();
-    add(title, "idle CPU of a node, % of a core", 100.0 * usedNanos / NODES / IDLE.toNanos());
+    add(title, IDLE_CPU, 100.0 * usedNanos / NODES / IDLE.toNanos());
   }
 
   private void underLoad(String title, TestCluster cluster, LoadGenerator generator)
@@ -171,20 +201,27 @@ public final class PartitionsBenchmark {
     Duration step = Duration.ofSeconds(context.options().seconds(SECONDS));
     for (int round = 0; round < context.options().rounds(); round++) {
       context.progress().step(title + ": round " + (round + 1));
-      CpuTime before = cpuTime(cluster);
-      LoadResult highest = generator.produce(LOAD, step, _ -> {});
-      add(title, "JIT % of server CPU", cpuTime(cluster).since(before).compilingPercent());
-      add(title, "records/s", highest.recordsPerSecond());
-      add(title, "p99 ms", highest.latencyMillis(99));
-      long half = Math.max(1, Math.round(highest.recordsPerSecond() / 2));
-      LoadResult paced = generator.produce(LOAD.atRate(half), step, _ -> {});
-      add(title, "p99 ms at half that rate", paced.latencyMillis(99));
+      context.quietRounds().run(log, title, () -> round(title, cluster, generator, step));
     }
     for (int node : cluster.ids()) {
       long pid = cluster.node(node).pid();
       add(title, "RSS MiB of each node", ProcessFigures.rssMiB(pid));
       add(title, "live heap MiB of each node", ProcessFigures.heapMiB(pid));
     }
+  }
+
+  private double round(String title, TestCluster cluster, LoadGenerator generator, Duration step)
+      throws IOException {
+    OtherLoad others = OtherLoad.begin();
+    CpuTime before = cpuTime(cluster);
+    LoadResult highest = generator.produce(LOAD, step, _ -> {});
+    add(title, "JIT % of server CPU", cpuTime(cluster).since(before).compilingPercent());
+    add(title, RATE, highest.recordsPerSecond());
+    add(title, "p99 ms", highest.latencyMillis(99));
+    long half = Math.max(1, Math.round(highest.recordsPerSecond() / 2));
+    LoadResult paced = generator.produce(LOAD.atRate(half), step, _ -> {});
+    add(title, "p99 ms at half that rate", paced.latencyMillis(99));
+    return others.percentSinceBegin();
   }
 
   /// Kills the node that leads the most partitions, except node 1, which the client is connected
@@ -208,7 +245,7 @@ public final class PartitionsBenchmark {
     cluster.kill(victim.getKey());
     new FailoverTopic(topic.name(), topic.partitions().size())
         .awaitLeadersWithout(cluster.kafka(1), victim.getKey());
-    add(title, "until all have leaders, s", (double) (System.nanoTime() - beganNanos) / 1e9);
+    add(title, LEADERS, (double) (System.nanoTime() - beganNanos) / 1e9);
     generator.produceToEveryPartition(LOAD, LIMIT);
     add(title, "until all have taken a batch, s", (double) (System.nanoTime() - beganNanos) / 1e9);
   }

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `floe bench queues`: share groups that work through a backlog in one partition, on three nodes
@@ -37,10 +38,7 @@ public final class QueueBenchmark {
   private static final int SECONDS = 4;
   private static final int RECORDS = 500_000;
   private static final int RECORDS_QUICK = 200_000;
-  private static final int WARM_UP_SECONDS = 120;
   private static final Duration WARM_UP_STEP = Duration.ofSeconds(8);
-  private static final double SETTLED_PERCENT = 5;
-  private static final double COLD_PERCENT = 15;
 
   enum Contender {
     FLOE,
@@ -105,20 +103,10 @@ public final class QueueBenchmark {
         description = "Start only floe, or only kafka.")
     List<Contender> contenders = new ArrayList<>();
 
-    @Option(
-        names = "--warm-up",
-        paramLabel = "SECONDS",
-        description =
-            "End a system's warm-up after about this time, even if its JIT compilers are still busy"
-                + " (default: "
-                + WARM_UP_SECONDS
-                + "; 0 with --quick).")
-    @Nullable Integer warmUpSeconds;
+    @Mixin WarmUp warmUp = new WarmUp();
 
     private String asArguments() {
-      return listed(" --only ", only)
-          + listed(" --contenders ", contenders)
-          + (warmUpSeconds == null ? "" : " --warm-up " + warmUpSeconds);
+      return listed(" --only ", only) + listed(" --contenders ", contenders) + warmUp.asArgument();
     }
 
     private static String listed(String option, List<? extends Enum<?>> values) {
@@ -135,7 +123,6 @@ public final class QueueBenchmark {
   private final List<Comparison> comparisons;
   private final Set<Step> steps = EnumSet.noneOf(Step.class);
   private final int records;
-  private final Duration warmUpLimit;
   private final Map<Contender, QueueTopic> topics = new EnumMap<>(Contender.class);
   private final RoundLog log = new RoundLog();
   private final List<String> notes = new ArrayList<>();
@@ -159,12 +146,7 @@ public final class QueueBenchmark {
     }
     boolean isQuick = context.options().isQuick();
     records = isQuick ? RECORDS_QUICK : RECORDS;
-    warmUpLimit =
-        Duration.ofSeconds(
-            Objects.requireNonNullElse(options.warmUpSeconds, isQuick ? 0 : WARM_UP_SECONDS));
-    if (warmUpLimit.isNegative()) {
-      throw new BenchException("--warm-up " + options.warmUpSeconds + ": must not be negative");
-    }
+    options.warmUp.check();
   }
 
   public static Report run(BenchContext context, Options options)
@@ -222,24 +204,8 @@ public final class QueueBenchmark {
     topics.put(contender, topic);
     topic.fill();
     PageCache.writeBack(context.scratch().path());
-    if (warmUpLimit.isZero()) {
-      return;
-    }
-    long beganNanos = System.nanoTime();
-    double percent = 100;
-    while (percent > SETTLED_PERCENT && System.nanoTime() - beganNanos < warmUpLimit.toNanos()) {
-      CpuTime before = CpuTime.of(server.pids());
-      var _ =
-          measure("warm-up, JIT at %.0f %%".formatted(percent), stepsOf(contender), WARM_UP_STEP);
-      percent = CpuTime.of(server.pids()).since(before).compilingPercent();
-    }
-    notes.add(
-        "warm-up of %s: %d s, until JIT took %.0f %% of the CPU%s"
-            .formatted(
-                server.name(),
-                Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds(),
-                percent,
-                percent > COLD_PERCENT ? ". It is still cold: do not quote this run" : ""));
+    WarmUp.Pass pass = () -> measure("warm-up", stepsOf(contender), WARM_UP_STEP);
+    options.warmUp.run(context, server.name(), server, pass).ifPresent(notes::add);
   }
 
   private void round(int round) throws IOException, InterruptedException {
@@ -248,13 +214,20 @@ public final class QueueBenchmark {
       List<Step> order = new ArrayList<>(steps);
       order.removeIf(step -> !step.load.title().equals(workload));
       Collections.rotate(order, -round);
-      OtherLoad others = OtherLoad.begin();
-      measure("round " + (round + 1), order, counted).forEach(this::record);
+      context
+          .quietRounds()
+          .run(
+              log,
+              workload,
+              () -> {
+                OtherLoad others = OtherLoad.begin();
+                measure("round " + (round + 1), order, counted).forEach(this::record);
+                return others.percentSinceBegin();
+              });
       QueueLoad load = order.getFirst().load;
       if (load.work().isPositive()) {
         log.add(workload, IDEAL, RATE, load.idealRate());
       }
-      log.add(workload, Series.OTHERS, "CPU % of a core", others.percentSinceBegin());
       log.add(
           workload, "flush probe", "p50 µs", FlushProbe.run(context.scratch().path()).p50Micros());
     }

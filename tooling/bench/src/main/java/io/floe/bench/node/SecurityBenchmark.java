@@ -9,7 +9,6 @@ import io.floe.bench.report.Ratio;
 import io.floe.bench.report.Ratio.Direction;
 import io.floe.bench.report.Report;
 import io.floe.bench.report.RoundLog;
-import io.floe.bench.report.Series;
 import io.floe.model.security.Acl;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.PatternType;
@@ -206,6 +205,11 @@ public final class SecurityBenchmark {
 
   private void round(List<Contender> contenders, RoundLog results)
       throws IOException, InterruptedException {
+    context.quietRounds().run(results, "machine", () -> attempt(contenders, results));
+  }
+
+  private double attempt(List<Contender> contenders, RoundLog results)
+      throws IOException, InterruptedException {
     OtherLoad others = OtherLoad.begin();
     for (Contender contender : contenders) {
       onNewTopic(
@@ -234,7 +238,7 @@ public final class SecurityBenchmark {
     double requestNanos = SMALL_PARTITIONS * results.get(SMALL, FLOE, CPU).rounds().getLast();
     results.add(SMALL, CHECKS, "CPU ns a request", checkNanos);
     results.add(SMALL, CHECKS, SHARE, 100 * checkNanos / requestNanos);
-    results.add("machine", Series.OTHERS, "% of a core", others.percentSinceBegin());
+    return others.percentSinceBegin();
   }
 
   private void onNewTopic(Contender contender, int partitions, Consumer<ClientLoad> steps)

@@ -11,7 +11,6 @@ import io.floe.bench.OtherLoad;
 import io.floe.bench.disk.BandwidthProbe;
 import io.floe.bench.disk.FlushProbe;
 import io.floe.bench.report.Report;
-import io.floe.bench.report.Series;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,12 +18,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -34,10 +31,7 @@ import picocli.CommandLine.Option;
 public final class ServerBenchmark {
   private static final int SECONDS = 3;
   private static final int NODES_MAX = 9;
-  private static final double SETTLED_PERCENT = 5;
-  private static final double COLD_PERCENT = 15;
   private static final Duration WARM_UP_STEP = Duration.ofSeconds(2);
-  private static final int WARM_UP_SECONDS = 240;
 
   /// Steady and its like send 120 requests a second, and a p99 needs a thousand.
   private static final int STEADY_STEPS = 4;
@@ -64,15 +58,7 @@ public final class ServerBenchmark {
                 + " deletion, idempotent and lz4, and for a cluster loss, delay and encrypted.")
     List<ServerWorkload> only = new ArrayList<>();
 
-    @Option(
-        names = "--warm-up",
-        paramLabel = "SECONDS",
-        description =
-            "End a system's warm-up after about this time, even if its JIT compilers are still busy"
-                + " (default: "
-                + WARM_UP_SECONDS
-                + "; 0 with --quick).")
-    @Nullable Integer warmUpSeconds;
+    @Mixin WarmUp warmUp = new WarmUp();
 
     @Mixin ChartOption charts = new ChartOption();
 
@@ -85,7 +71,6 @@ public final class ServerBenchmark {
   private final Options options;
   private final Path disk;
   private final Duration step;
-  private final Duration warmUpLimit;
   private final ServerLinks links;
   private final ServerReport report;
   private final Map<String, String> settings = new TreeMap<>();
@@ -97,8 +82,6 @@ public final class ServerBenchmark {
     this.links = links;
     disk = context.scratch().path();
     step = Duration.ofSeconds(context.options().seconds(SECONDS));
-    int usual = context.options().isQuick() ? 0 : WARM_UP_SECONDS;
-    warmUpLimit = Duration.ofSeconds(Objects.requireNonNullElse(options.warmUpSeconds, usual));
     report = new ServerReport(options.nodes, links.isEthernet());
   }
 
@@ -115,9 +98,7 @@ public final class ServerBenchmark {
     if (options.nodes < 1 || options.nodes > NODES_MAX) {
       throw new BenchException("--nodes " + options.nodes + ": must be from 1 to " + NODES_MAX);
     }
-    if (options.warmUpSeconds != null && options.warmUpSeconds < 0) {
-      throw new BenchException("--warm-up " + options.warmUpSeconds + ": must not be negative");
-    }
+    options.warmUp.check();
     for (ServerWorkload workload : options.only) {
       if (options.nodes == 1 && workload.needsCluster()) {
         throw new BenchException("--only " + workload.title() + ": needs --nodes 2 or more");
@@ -202,17 +183,16 @@ public final class ServerBenchmark {
                 new Target(ServerReport.KAFKA_SYNCED, kafka, Map.of("flush.messages", "1")),
                 disk)) {
       settings.put("io", floe.ioName());
-      if (warmUpLimit.isPositive()) {
-        String title = isEncrypted ? "warm-up with encryption" : "warm-up";
-        notes.add(title + " of Floe: " + warmUp(own, workloads, warmUpLimit));
+      String with = isEncrypted ? " with encryption" : "";
+      WarmUp warmUp = options.warmUp;
+      warmUp.run(context, "Floe" + with, floe, () -> warm(own, workloads)).ifPresent(notes::add);
+      if (warmUp.limit(context).isPositive()) {
         // The same brokers as those without syncs, so one pass is enough.
-        var _ =
-            warmUp(
-                synced,
-                workloads.stream().filter(ServerWorkload::hasSyncedPeer).toList(),
-                Duration.ZERO);
-        notes.add(title + " of Kafka: " + warmUp(unsynced, workloads, warmUpLimit));
+        warm(synced, workloads.stream().filter(ServerWorkload::hasSyncedPeer).toList());
       }
+      warmUp
+          .run(context, "Kafka" + with, kafka, () -> warm(unsynced, workloads))
+          .ifPresent(notes::add);
       for (int round = 0; round < context.options().rounds(); round++) {
         for (ServerWorkload workload : workloads) {
           List<LoadedTarget> targets =
@@ -253,7 +233,7 @@ public final class ServerBenchmark {
   private String ownArguments() {
     return " --nodes "
         + options.nodes
-        + (options.warmUpSeconds == null ? "" : " --warm-up " + options.warmUpSeconds)
+        + options.warmUp.asArgument()
         + (options.only.isEmpty()
             ? ""
             : options.only.stream()
@@ -267,35 +247,20 @@ public final class ServerBenchmark {
     return order;
   }
 
-  /// Goes through all workloads, at least once, until the JIT compilers take little of the CPU.
-  ///
-  /// @return how far it got
-  private String warmUp(LoadedTarget target, List<ServerWorkload> workloads, Duration limit)
+  private void warm(LoadedTarget target, List<ServerWorkload> workloads)
       throws IOException, InterruptedException {
-    long beganNanos = System.nanoTime();
-    double percent = 100;
-    do {
-      context.progress().step("warm-up: %s, JIT at %.0f %%".formatted(target.name(), percent));
-      CpuTime before = target.cpuTime();
-      for (ServerWorkload workload : workloads) {
-        // Most code is compiled by the count of its calls, which small requests raise fastest.
-        int steps = workload == ServerWorkload.SMALL ? 4 : 1;
-        target.prepare(workload);
-        links.impair(workload);
-        var _ = target.produce(workload, 0, WARM_UP_STEP.multipliedBy(steps));
-        var _ = links.restore(workload);
-        if (workload == ServerWorkload.BULK) {
-          var _ = target.consume(workload);
-        }
-        target.cleanUp(workload);
+    for (ServerWorkload workload : workloads) {
+      // Most code is compiled by the count of its calls, which small requests raise fastest.
+      int steps = workload == ServerWorkload.SMALL ? 4 : 1;
+      target.prepare(workload);
+      links.impair(workload);
+      var _ = target.produce(workload, 0, WARM_UP_STEP.multipliedBy(steps));
+      var _ = links.restore(workload);
+      if (workload == ServerWorkload.BULK) {
+        var _ = target.consume(workload);
       }
-      percent = target.cpuTime().since(before).compilingPercent();
-    } while (percent > SETTLED_PERCENT && System.nanoTime() - beganNanos < limit.toNanos());
-    return "%d s, until JIT took %.0f %% of the CPU%s"
-        .formatted(
-            Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds(),
-            percent,
-            percent > COLD_PERCENT ? ". It is still cold: do not quote this run" : "");
+      target.cleanUp(workload);
+    }
   }
 
   private void runRound(ServerWorkload workload, List<LoadedTarget> order, int round)
@@ -307,6 +272,12 @@ public final class ServerBenchmark {
     } else if (workload == ServerWorkload.LONE) {
       report.log.add(title, DEVICE, ServerReport.P50, FlushProbe.run(disk).p50Micros() / 1e3);
     }
+    context.quietRounds().run(report.log, title, () -> attempt(workload, order, round));
+  }
+
+  private double attempt(ServerWorkload workload, List<LoadedTarget> order, int round)
+      throws IOException, InterruptedException {
+    String title = workload.title();
     OtherLoad others = OtherLoad.begin();
     for (LoadedTarget target : order) {
       context.progress().step("round %d: %s, %s".formatted(round + 1, title, target.name()));
@@ -320,7 +291,7 @@ public final class ServerBenchmark {
       }
       target.cleanUp(workload);
     }
-    report.log.add(title, Series.OTHERS, "CPU % of a core", others.percentSinceBegin());
+    return others.percentSinceBegin();
   }
 
   private void produce(ServerWorkload workload, LoadedTarget target)
@@ -344,10 +315,22 @@ public final class ServerBenchmark {
             report.log.get(workload.title(), ServerReport.FLOE, RATE).spread().median(),
             report.log.get(workload.title(), KAFKA, RATE).spread().median());
     long rate = Math.round(lower / 2);
-    for (LoadedTarget target : order) {
-      context.progress().step("round %d: %s, %s".formatted(round + 1, title, target.name()));
-      report.add(title, target.name(), target.produce(workload, rate, step.multipliedBy(2)));
-      target.cleanUp(workload);
-    }
+    context
+        .quietRounds()
+        .run(
+            report.log,
+            title,
+            () -> {
+              OtherLoad others = OtherLoad.begin();
+              for (LoadedTarget target : order) {
+                context
+                    .progress()
+                    .step("round %d: %s, %s".formatted(round + 1, title, target.name()));
+                report.add(
+                    title, target.name(), target.produce(workload, rate, step.multipliedBy(2)));
+                target.cleanUp(workload);
+              }
+              return others.percentSinceBegin();
+            });
   }
 }

@@ -62,24 +62,30 @@ public final class StreamBenchmark {
       for (int round = 0; round < context.options().rounds(); round++) {
         List<String> order = new ArrayList<>(readers);
         Collections.rotate(order, -round);
-        OtherLoad others = OtherLoad.begin();
-        for (String reader : order) {
-          context.progress().step("round %d: %s".formatted(round + 1, reader));
-          Duration before = ProcessFigures.cpu(floe.pid());
-          Clients.Streamed streamed = read(floe, inNode, reader);
-          Duration node = ProcessFigures.cpu(floe.pid()).minus(before);
-          log.add(READ, reader, "MiB/s", streamed.mibPerSecond());
-          log.add(READ, reader, "CPU s/GiB of the reader's process", streamed.cpuSeconds());
-          log.add(
-              READ,
-              reader,
-              "CPU s/GiB with the node's",
-              streamed.cpuSeconds() + node.toNanos() / 1e9 / Streams.READS / gib());
-        }
-        log.add(READ, Series.OTHERS, "CPU % of a core", others.percentSinceBegin());
+        int number = round + 1;
+        context.quietRounds().run(log, READ, () -> round(floe, inNode, order, number));
       }
     }
     return report();
+  }
+
+  private double round(FloeServer floe, Path inNode, List<String> order, int round)
+      throws IOException, InterruptedException {
+    OtherLoad others = OtherLoad.begin();
+    for (String reader : order) {
+      context.progress().step("round %d: %s".formatted(round, reader));
+      Duration before = ProcessFigures.cpu(floe.pid());
+      Clients.Streamed streamed = read(floe, inNode, reader);
+      Duration node = ProcessFigures.cpu(floe.pid()).minus(before);
+      log.add(READ, reader, "MiB/s", streamed.mibPerSecond());
+      log.add(READ, reader, "CPU s/GiB of the reader's process", streamed.cpuSeconds());
+      log.add(
+          READ,
+          reader,
+          "CPU s/GiB with the node's",
+          streamed.cpuSeconds() + node.toNanos() / 1e9 / Streams.READS / gib());
+    }
+    return others.percentSinceBegin();
   }
 
   private FloeServer start(Path directory) throws IOException, InterruptedException {

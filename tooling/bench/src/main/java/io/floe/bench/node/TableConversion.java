@@ -14,7 +14,7 @@ final class TableConversion {
   private static final String SINK = "Connect sink (worker and node)";
   private static final String WORKER = "Connect sink (worker alone)";
   private static final String RATE = "rows/CPU-second";
-  private static final int WARM_UP_ROUNDS = 2;
+  private static final int WARM_UP_ROUNDS = 4;
   private static final int POLL_MILLIS = 200;
 
   private final TableRun run;

@@ -6,7 +6,6 @@ import io.floe.bench.report.Limit;
 import io.floe.bench.report.Ratio;
 import io.floe.bench.report.Ratio.Direction;
 import io.floe.bench.report.RoundLog;
-import io.floe.bench.report.Series;
 import java.io.IOException;
 import java.util.List;
 
@@ -40,14 +39,23 @@ record TableRun(BenchContext context, RoundLog log, List<Ratio> ratios, List<Lim
         round < context.options().rounds();
         round++) {
       context.progress().step(workload + (round < 0 ? ": warm-up" : ": round " + (round + 1)));
-      RoundLog results = round < 0 ? new RoundLog() : log;
-      OtherLoad others = OtherLoad.begin();
-      for (Turn turn : order) {
-        turn.measure(results);
+      List<Turn> current = order;
+      if (round < 0) {
+        var _ = round(current, new RoundLog());
+      } else {
+        context.quietRounds().run(log, workload, () -> round(current, log));
       }
-      results.add(workload, Series.OTHERS, "CPU % of a core", others.percentSinceBegin());
       order = order.reversed();
     }
+  }
+
+  private static double round(List<Turn> order, RoundLog results)
+      throws IOException, InterruptedException {
+    OtherLoad others = OtherLoad.begin();
+    for (Turn turn : order) {
+      turn.measure(results);
+    }
+    return others.percentSinceBegin();
   }
 
   void compare(

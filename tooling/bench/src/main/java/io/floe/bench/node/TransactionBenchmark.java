@@ -36,21 +36,26 @@ public final class TransactionBenchmark {
   private static final int READ_TRANSACTIONS_QUICK = 50;
   private static final double READ_TARGET = 0.9;
   private static final Duration LEAD = Duration.ofSeconds(1);
-  private static final Duration WARM_UP = Duration.ofSeconds(60);
+  private static final Duration WARM_UP_STEP = Duration.ofSeconds(15);
 
   private final BenchContext context;
+  private final WarmUp warmUp;
+  private final List<String> notes = new ArrayList<>();
   private final RoundLog log = new RoundLog();
   private final int readTransactions;
 
   private record Contender(Target target, TransactionLoad load) {}
 
-  private TransactionBenchmark(BenchContext context) {
+  private TransactionBenchmark(BenchContext context, WarmUp warmUp) {
     this.context = context;
+    this.warmUp = warmUp;
     readTransactions = context.options().isQuick() ? READ_TRANSACTIONS_QUICK : READ_TRANSACTIONS;
   }
 
-  public static Report run(BenchContext context) throws IOException, InterruptedException {
-    TransactionBenchmark benchmark = new TransactionBenchmark(context);
+  public static Report run(BenchContext context, WarmUp warmUp)
+      throws IOException, InterruptedException {
+    warmUp.check();
+    TransactionBenchmark benchmark = new TransactionBenchmark(context, warmUp);
     benchmark.measure();
     return benchmark.report();
   }
@@ -82,17 +87,25 @@ public final class TransactionBenchmark {
     }
   }
 
-  private void warmUp(Server server, TransactionLoad load) throws InterruptedException {
-    context.progress().step("warm-up: " + server.name());
+  private void warmUp(Server server, TransactionLoad load)
+      throws IOException, InterruptedException {
     Target target = new Target(server.name(), server, Map.of());
     target.createTopic(WRITTEN, TransactionLoad.PARTITIONS);
     target.createTopic(READ, TransactionLoad.PARTITIONS);
-    Duration lead = context.options().isQuick() ? LEAD : WARM_UP;
-    load.commit(WRITTEN, PRODUCERS.getLast(), lead, Duration.ZERO);
+    load.commit(WRITTEN, PRODUCERS.getLast(), LEAD, Duration.ZERO);
+    WarmUp.Pass pass = () -> load.commit(WRITTEN, PRODUCERS.getLast(), WARM_UP_STEP, Duration.ZERO);
+    warmUp.run(context, server.name(), server, pass).ifPresent(notes::add);
     load.fill(READ, readTransactions);
   }
 
   private void round(List<Contender> order, int round, RoundLog into)
+      throws IOException, InterruptedException {
+    String first = commits(PRODUCERS.getFirst());
+    context.quietRounds().run(into, first, () -> attempt(order, round, into));
+    into.add(first, "flush probe", "p50 µs", FlushProbe.run(context.scratch().path()).p50Micros());
+  }
+
+  private double attempt(List<Contender> order, int round, RoundLog into)
       throws IOException, InterruptedException {
     Duration counted = Duration.ofSeconds(context.options().seconds(SECONDS));
     OtherLoad others = OtherLoad.begin();
@@ -120,9 +133,7 @@ public final class TransactionBenchmark {
         }
       }
     }
-    String first = commits(PRODUCERS.getFirst());
-    into.add(first, Series.OTHERS, "CPU % of a core", others.percentSinceBegin());
-    into.add(first, "flush probe", "p50 µs", FlushProbe.run(context.scratch().path()).p50Micros());
+    return others.percentSinceBegin();
   }
 
   private static String commits(int producers) {
@@ -145,7 +156,7 @@ public final class TransactionBenchmark {
     ratios.add(readRatio(KAFKA, Direction.NONE, 0));
     return new Report(
         "transactions",
-        context.command(),
+        context.command() + warmUp.asArgument(),
         !context.options().isQuick(),
         context.machine(),
         Map.of(
@@ -161,7 +172,8 @@ public final class TransactionBenchmark {
                 .formatted(readTransactions, TransactionLoad.ABORT_EVERY)),
         log.series(),
         ratios,
-        List.of());
+        List.of(),
+        notes);
   }
 
   private Ratio readRatio(String server, Direction direction, double target) {

@@ -45,7 +45,18 @@ public record Machine(
     if (head.isEmpty()) {
       return "unknown";
     }
-    return git(home, "status", "--porcelain", "--untracked-files=no").isEmpty()
+    // A series of runs writes its reports into the docs.
+    return git(
+                home,
+                "status",
+                "--porcelain",
+                "--untracked-files=no",
+                "--",
+                ".",
+                ":!docs",
+                ":!*.md",
+                ":!tooling/checks")
+            .isEmpty()
         ? head
         : head + "-dirty";
   }

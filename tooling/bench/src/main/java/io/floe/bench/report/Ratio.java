@@ -35,7 +35,7 @@ public record Ratio(
       this.sign = sign;
     }
 
-    String sign() {
+    public String sign() {
       return sign;
     }
   }

@@ -25,6 +25,9 @@ public record Report(
     List<Ratio> ratios,
     List<Limit> limits,
     List<String> notes) {
+  /// Ends the note about a warm-up that was too short.
+  public static final String COLD = "It is still cold: do not quote this run";
+
   private static final ObjectMapper JSON =
       new ObjectMapper()
           .enable(SerializationFeature.INDENT_OUTPUT)
@@ -53,6 +56,10 @@ public record Report(
 
   public boolean areTargetsMet() {
     return ratios.stream().allMatch(Ratio::isMet) && limits.stream().allMatch(Limit::isMet);
+  }
+
+  public static Report readJson(Path file) throws IOException {
+    return JSON.readValue(file.toFile(), Report.class);
   }
 
   public void writeJson(Path file) throws IOException {

@@ -13,6 +13,22 @@ public final class RoundLog {
 
   private record Key(String workload, String contender, String quantity) {}
 
+  /// The log's contents at one time.
+  public record Mark(List<Series> series) {}
+
+  public Mark mark() {
+    return new Mark(series());
+  }
+
+  /// Drops the values that were added after the mark.
+  public void reset(Mark mark) {
+    values.clear();
+    for (Series each : mark.series()) {
+      each.rounds()
+          .forEach(value -> add(each.workload(), each.contender(), each.quantity(), value));
+    }
+  }
+
   public void add(String workload, String contender, String quantity, double value) {
     values
         .computeIfAbsent(new Key(workload, contender, quantity), key -> new ArrayList<>())

@@ -10,9 +10,6 @@ import java.util.Map;
 public final class Table {
   private static final int NAME_WIDTH = 46;
 
-  /// What the kernel and a quiet machine's daemons may take.
-  private static final double BUSY_PERCENT = 20;
-
   private Table() {}
 
   public static String format(Report report) {
@@ -45,7 +42,7 @@ public final class Table {
   }
 
   private static void warnIfBusy(StringBuilder text, double percent) {
-    if (percent > BUSY_PERCENT) {
+    if (percent > Series.BUSY_PERCENT) {
       line(
           text,
           "\nThe machine was busy: other processes took up to %s %% of a core. Do not quote this run."
