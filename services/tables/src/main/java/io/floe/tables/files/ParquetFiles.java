@@ -34,13 +34,16 @@ import org.jspecify.annotations.Nullable;
 /// Reads a table's data and delete files, and writes those of its next commit.
 public record ParquetFiles(TableMetadata table, FileIO io) {
   /// Parquet holds rows in memory until it next checks their size, and a row may have 16 MiB. It
-  /// also holds the least and the greatest value of each row group until the file ends.
+  /// also holds the least and the greatest value of each row group until the file ends. A page of
+  /// the default size would be a humongous object for G1.
   private static final Map<String, String> SETTINGS =
       Map.of(
           TableProperties.PARQUET_COMPRESSION,
           "zstd",
           TableProperties.PARQUET_ROW_GROUP_SIZE_BYTES,
           Integer.toString(16 << 20),
+          TableProperties.PARQUET_PAGE_SIZE_BYTES,
+          Integer.toString(256 << 10),
           TableProperties.PARQUET_ROW_GROUP_CHECK_MIN_RECORD_COUNT,
           "1",
           TableProperties.PARQUET_ROW_GROUP_CHECK_MAX_RECORD_COUNT,

@@ -49,7 +49,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The [TableHost] of a real node. Its waits end when the node stops.
 final class NodeHost implements TableHost {
-  private static final int READ_BYTES = 1 << 20;
+  /// Below half of a G1 region, from which an array is humongous and causes more collections.
+  private static final int READ_BYTES = 256 << 10;
+
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
 
   final LogService node;
