@@ -189,9 +189,9 @@ public final class Doctor {
             Finding.Kind.FACTOR_LOWERED,
             id,
             List.of(),
-            "the replication factor is above the "
+            "the replication factor is above the number of registered nodes that are not draining ("
                 + metadata.takerCount()
-                + " nodes that are registered and not draining",
+                + ")",
             "add nodes; each partition gains replicas at its next segment roll");
       }
       checkAckQuorum(topic, id, partition.last().ackQuorum());

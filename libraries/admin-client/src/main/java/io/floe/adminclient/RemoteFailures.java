@@ -134,7 +134,7 @@ final class RemoteFailures {
   /// error. That instance's text does not name the usual cause, a mistyped topic.
   private static @Nullable String message(Throwable failure) {
     return Errors.UNKNOWN_TOPIC_OR_PARTITION.exception().equals(failure)
-        ? "there is no such topic (make it with: floe topic create NAME)"
+        ? "there is no such topic (create it with: floe topic create NAME)"
         : failure.getMessage();
   }
 
