@@ -23,6 +23,9 @@ final class InstalledArchive implements AutoCloseable {
   static final boolean IS_ROOT = new UnixSystem().getUid() == 0;
   static final Duration LIMIT = Duration.ofMinutes(4);
 
+  /// The build needs three minutes of a slow core, while another class of its shard runs.
+  private static final Duration BUILD_LIMIT = Duration.ofMinutes(10);
+
   private final Path directory;
   private final Path file;
   private final Path root;
@@ -32,7 +35,8 @@ final class InstalledArchive implements AutoCloseable {
     this.directory = directory.toRealPath();
     allow(directory, "rwxr-xr-x");
     Path out = this.directory.resolve("the output");
-    file = Path.of(run(Launcher.find().toString(), "dist", "--out", out.toString()).strip());
+    List<String> build = List.of(Launcher.find().toString(), "dist", "--out", out.toString());
+    file = Path.of(Commands.run("", build, BUILD_LIMIT).ok().out().strip());
     Path parent = Files.createDirectory(this.directory.resolve("my programs"));
     run("tar", "-xzf", file.toString(), "-C", parent.toString());
     try (var folders = Files.list(parent)) {
