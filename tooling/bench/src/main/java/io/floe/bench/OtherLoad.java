@@ -29,6 +29,12 @@ public final class OtherLoad {
     this.ownTicks = ownTicks;
   }
 
+  /// The interval for a load of that rate, shortened by a thousandth. The kernel samples the
+  /// processors at its ticks, so it would count a load in step with them either always or never.
+  public static long intervalNanos(int perSecond) {
+    return 999_000_000 / perSecond;
+  }
+
   /// Counts from here on.
   public static OtherLoad begin() throws IOException {
     if (!Files.isReadable(STAT)) {

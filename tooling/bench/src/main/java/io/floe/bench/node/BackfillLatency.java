@@ -1,5 +1,6 @@
 package io.floe.bench.node;
 
+import io.floe.bench.OtherLoad;
 import io.floe.bench.report.Ratio.Direction;
 import io.floe.bench.report.RoundLog;
 import java.io.IOException;
@@ -17,7 +18,7 @@ final class BackfillLatency {
   private static final String WITH = "during a backfill";
   private static final String WITHOUT = "without a backfill";
   private static final String P99 = "p99 ms";
-  private static final long INTERVAL_NANOS = 1_000_000;
+  private static final long INTERVAL_NANOS = OtherLoad.intervalNanos(1_000);
   private static final int POLL_MILLIS = 200;
 
   /// For the deletion of a table's files, which must not slow the next baseline.

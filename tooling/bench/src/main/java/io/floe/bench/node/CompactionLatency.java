@@ -39,7 +39,7 @@ final class CompactionLatency {
   private static final String TOPIC = "table";
   private static final int KEYS = 400_000;
   private static final int VALUE_BYTES = 256;
-  private static final long INTERVAL_NANOS = 1_000_000;
+  private static final long INTERVAL_NANOS = OtherLoad.intervalNanos(1_000);
   private static final int WARM_UP_ROUNDS = 2;
   private static final Duration POLL = Duration.ofMillis(50);
   private static final Duration PASS_LIMIT = Duration.ofMinutes(5);

@@ -1,11 +1,11 @@
 package io.floe.bench.node;
 
 import io.floe.bench.BenchException;
+import io.floe.bench.OtherLoad;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
@@ -55,7 +55,7 @@ final class TimedProducer implements AutoCloseable {
     long beganNanos = System.nanoTime();
     try {
       for (long i = 0; !isClosed; i++) {
-        long dueNanos = beganNanos + i * (TimeUnit.SECONDS.toNanos(1) / recordsPerSecond);
+        long dueNanos = beganNanos + i * OtherLoad.intervalNanos(recordsPerSecond);
         LockSupport.parkNanos(dueNanos - System.nanoTime());
         send((int) (i % longestNanos.length()), dueNanos);
       }
