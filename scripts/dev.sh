@@ -9,7 +9,8 @@ Usage: floe dev TASK
 Tasks for contributors; each prints the command that it runs.
 
   format                  format all Java sources
-  docs                    regenerate docs/reference/cli.md and configuration.md
+  docs                    regenerate docs/reference/cli.md, configuration.md and the benchmark tables
+  measure [REPORT...]     repeat the runs of docs/evidence/benchmarks, and replace their reports
   compile [MODULE]        compile, and check with Error Prone and NullAway; run no tests
   test MODULE [TEST]      tests of one module, or of one class or Class#method
   retest MODULE [--shard NAME]
@@ -72,9 +73,10 @@ command_dev() {
     # The BOM has no parent, and so no formatter.
     format) maven_shown -q spotless:apply -pl '!tooling/bom' ;;
     docs)
-      maven_shown -q test -pl cli -am -Dsurefire.failIfNoSpecifiedTests=false \
-        -Dtest=ReferencePagesTest -Dfloe.docs.write=true
+      maven_shown -q test -pl cli,tooling/bench -am -Dsurefire.failIfNoSpecifiedTests=false \
+        -Dtest=ReferencePagesTest,PublishedFiguresTest -Dfloe.docs.write=true
       ;;
+    measure) command_measure "$@" ;;
     compile)
       [[ $# == 0 ]] || module=$(module_directory "$1")
       maven_shown -q process-test-classes ${module:+-pl "$module" -am}
@@ -153,6 +155,27 @@ command_dev() {
       exit 2
       ;;
   esac
+}
+
+# Repeats the command of each named report, or of all. A failed run leaves its report as it was.
+command_measure() {
+  local directory=$CHECKOUT/docs/evidence/benchmarks name names arguments failed=()
+  names=("$directory"/*.json)
+  names=("${names[@]##*/}")
+  names=("${names[@]%.json}")
+  [[ $# -gt 0 ]] || set -- "${names[@]}"
+  for name in "$@"; do
+    [[ -f $directory/$name.json ]] || fail "there is no report ${name@Q}, only:" "${names[*]}"
+  done
+  for name in "$@"; do
+    read -r -a arguments < <(sed -n 's/^  "command" : "\(.*\)",$/\1/p' "$directory/$name.json") ||
+      fail "the report $name has no command"
+    [[ $name != @(server-3|soak) ]] || arguments+=(--charts "$CHECKOUT/docs/images")
+    printf '+ floe bench %s\n' "${arguments[*]}" >&2
+    "$CHECKOUT/floe" bench "${arguments[@]}" --json "$directory/$name.json" || failed+=("$name")
+  done
+  [[ ${#failed[@]} == 0 ]] || fail "these runs failed: ${failed[*]}"
+  printf 'Now run ./floe dev docs, and check the text around the tables that change.\n'
 }
 
 # Runs the example program $1, or lists the examples.

@@ -1,0 +1,4 @@
+@NullMarked
+package io.floe.bench.figures;
+
+import org.jspecify.annotations.NullMarked;
