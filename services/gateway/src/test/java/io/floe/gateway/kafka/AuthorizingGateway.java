@@ -202,10 +202,14 @@ final class AuthorizingGateway implements AutoCloseable {
     return Acl.allow(ALICE, operation, resource);
   }
 
-  /// Replaces all ACLs.
+  /// Replaces all ACLs. Those that stay are never absent, since a waiting request may check them.
   void grant(Acl... acls) {
     SecurityAdmin security = log.admin().security();
-    security.deleteAcls(Caller.NODE, AclFilter.ANY, false).toCompletableFuture().join();
+    for (Acl held : log.metadata().security().acls()) {
+      if (!List.of(acls).contains(held)) {
+        security.deleteAcls(Caller.NODE, AclFilter.of(held), false).toCompletableFuture().join();
+      }
+    }
     if (acls.length > 0) {
       assertThat(
               security.createAcls(Caller.NODE, List.of(acls), false).toCompletableFuture().join())
