@@ -110,7 +110,7 @@ build() {
     return
   fi
   title='building Floe'
-  [[ -f $stamp ]] || title='building Floe (the first time takes about two minutes)'
+  [[ -f $stamp ]] || title='building Floe (the first time takes a few minutes)'
   # Marks when the build began: what changes from now on is newer than it.
   touch -- "$stamp.new"
   build_began=$SECONDS

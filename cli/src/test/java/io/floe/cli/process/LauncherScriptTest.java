@@ -363,7 +363,7 @@ final class LauncherScriptTest {
   @Test
   void buildsOnceAfterEachChange() throws Exception {
     assertThat(floe("topic", "list").err())
-        .contains("building Floe (the first time takes about two minutes) … done in ");
+        .contains("building Floe (the first time takes a few minutes) … done in ");
     assertThat(floe("topic", "list").err()).isEmpty();
     assertThat(builds()).isEqualTo(1);
 
