@@ -191,16 +191,24 @@ final class SchemaValidationOnNodesTest {
     assertThat(stored()).isEqualTo(valid);
   }
 
-  @Test
-  void aTransactionWithARefusedRecordCanOnlyAbort() throws Exception {
-    create("transactional", Map.of("floe.schema.validation", "full"));
-    try (var producer = producer(Map.of("transactional.id", "t"))) {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aTransactionWithARefusedRecordCanOnlyAbort(boolean flushesFirst) throws Exception {
+    create("transactional-" + flushesFirst, Map.of("floe.schema.validation", "full"));
+    try (var producer = producer(Map.of("transactional.id", topic))) {
       producer.initTransactions();
       producer.beginTransaction();
       send(producer, value(id, 1)).get();
-      assertThatThrownBy(send(producer, value(id, 0))::get).hasMessageContaining(RULE);
+      var refused = send(producer, value(id, 0));
+      if (flushesFirst) {
+        producer.flush();
+      }
+      // The client wraps the error only if its transaction manager has seen it before the commit.
+      // That is a race even after a flush, since the record's future completes first.
       assertThatThrownBy(producer::commitTransaction)
-          .hasRootCauseInstanceOf(InvalidRecordException.class);
+          .extracting(e -> e.getCause() == null ? e : e.getCause())
+          .isInstanceOf(InvalidRecordException.class);
+      assertThatThrownBy(refused::get).hasMessageContaining(RULE);
       producer.abortTransaction();
       producer.beginTransaction();
       send(producer, value(id, 2)).get();
