@@ -66,6 +66,8 @@
     <maven.deploy.skip>false</maven.deploy.skip>
     <!-- JVMs that run the test classes of a module at the same time. -->
     <floe.test.forks>1</floe.test.forks>
+    <!-- Process test classes at a time. The other jobs of the default suite start clusters too, and too many starve a starting node. -->
+    <floe.test.process-forks>1</floe.test.process-forks>
     <!-- Test classes that run at the same time in each of those JVMs: for modules whose tests mostly wait. -->
     <floe.test.threads>1</floe.test.threads>
     <floe.test.concurrent>false</floe.test.concurrent>
@@ -396,6 +398,8 @@
         <!-- A long form computes for minutes, and shares the cores with two other jobs. -->
         <floe.test.timeout>30 m</floe.test.timeout>
         <floe.test.process-timeout>30 m</floe.test.process-timeout>
+        <!-- A shard of process tests has no other job, and two cores are enough for two clusters. -->
+        <floe.test.process-forks>2</floe.test.process-forks>
       </properties>
     </profile>
     <profile>

@@ -65,9 +65,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <argLine>"@${floe.jvm.options}" -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
-          <!-- Three clusters at once starve their nodes on two cores. -->
-          <forkCount>2</forkCount>
-          <!-- The longest class of the default suite, CombinedFaults, then starts first. -->
+          <forkCount>${floe.test.process-forks}</forkCount>
           <runOrder>alphabetical</runOrder>
           <excludedGroups>${floe.test.excluded}</excludedGroups>
           <includes>
