@@ -1,5 +1,8 @@
 package io.floe.multijvm.fault;
 
+import io.floe.adminclient.ClusterConnection;
+import io.floe.adminclient.RemoteException;
+import io.floe.api.admin.PlannedMove;
 import io.floe.model.NodeId;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.cluster.Tool;
@@ -56,9 +59,21 @@ final class GuestFault implements Fault {
                   move ->
                       log.segments().list(move.partition().topic()).segments().stream()
                           .filter(segment -> segment.id().equals(move.segment()))
-                          .forEach(segment -> log.segments().move(segment.writer(), move)));
+                          .forEach(segment -> tryMove(log, segment.writer(), move)));
           return true;
         });
+  }
+
+  /// Skips a refused move, as `floe cluster rebalance` does. With small segments, some segment of
+  /// nearly every plan rolls before its move. The proof still requires that the guest got replicas.
+  private static void tryMove(ClusterConnection log, NodeId writer, PlannedMove move) {
+    try {
+      log.segments().move(writer, move);
+    } catch (RemoteException e) {
+      if (e.kind() != RemoteException.Kind.INVALID) {
+        throw e;
+      }
+    }
   }
 
   /// Counts replicas only: a sealed segment names its former writer for ever.
