@@ -129,6 +129,11 @@ public enum FaultKind {
     };
   }
 
+  /// Whether it needs partitions, which may be empty.
+  public boolean needsPartitions() {
+    return this == KILL_DURING_SEAL || this == NODE_COMES_AND_GOES || needsRecords();
+  }
+
   /// Whether it needs clients that send records.
   public boolean needsRecords() {
     return this == KILL_DURING_REPAIR || needsRolls();

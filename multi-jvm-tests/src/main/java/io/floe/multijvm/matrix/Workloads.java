@@ -129,6 +129,7 @@ final class Workloads {
     // A rewrite or an eviction may remove a flipped replica before the fault can prove its effect.
     boolean keepsSegments = !name.endsWith("compaction") && !isTiered(name);
     return kinds.stream()
+        .filter(kind -> !kind.needsPartitions() || !name.equals("schemas"))
         .filter(kind -> !kind.needsRecords() || !WITHOUT_RECORDS.contains(name))
         .filter(kind -> !kind.needsRolls() || !name.equals("thousand"))
         .filter(kind -> !kind.needsQueue() || hasQueue)

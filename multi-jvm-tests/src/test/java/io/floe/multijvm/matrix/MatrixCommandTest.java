@@ -3,6 +3,7 @@ package io.floe.multijvm.matrix;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.floe.multijvm.fault.FaultKind;
 import io.floe.multijvm.fault.FaultKind.Group;
 import io.floe.multijvm.fault.Schedule;
 import io.floe.multijvm.matrix.MatrixCommand.Planned;
@@ -54,6 +55,14 @@ final class MatrixCommandTest {
     assertThat(groups("tiered-log")).doesNotContain(Group.STORE, Group.SOURCE);
     assertThatThrownBy(() -> plan("--workload log --faults store"))
         .hasMessageContaining("none of these");
+  }
+
+  @Test
+  void aWorkloadWithoutTopicsGetsNoFaultWhoseProofNeedsASegment() {
+    var kinds = List.of(FaultKind.KILL, FaultKind.KILL_DURING_SEAL, FaultKind.NODE_COMES_AND_GOES);
+
+    assertThat(Workloads.faults("schemas", kinds)).containsExactly(FaultKind.KILL);
+    assertThat(Workloads.faults("topics", kinds)).isEqualTo(kinds);
   }
 
   @Test
