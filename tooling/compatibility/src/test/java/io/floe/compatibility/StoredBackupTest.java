@@ -43,8 +43,10 @@ final class StoredBackupTest {
         .isEqualTo(select(stored, "cluster").getFirst().get(1));
     assertThat(report.path("featureLevel").asInt()).isEqualTo(FeatureLevels.of(stored));
     if (FeatureLevels.of(stored) >= 9) {
-      // Two runs have registered five schemas each.
-      assertThat(report.path("warnings").toString()).contains("schema id jumps from 11 to 1000011");
+      // Two runs have registered five schemas each, or nine each from level 11 on.
+      int nextId = FeatureLevels.of(stored) >= 11 ? 19 : 11;
+      assertThat(report.path("warnings").toString())
+          .contains("schema id jumps from %s to %s".formatted(nextId, nextId + 1_000_000));
     }
     assertThat(report.path("partitions"))
         .filteredOn(each -> !INTERNAL_TOPICS.contains(each.path("topic").asText()))
