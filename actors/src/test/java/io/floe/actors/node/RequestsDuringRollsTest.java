@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.Caller;
 import io.floe.api.admin.TrimResult;
+import io.floe.api.log.IsolatedPartition;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.PartitionLog;
 import io.floe.model.PartitionId;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -110,6 +112,12 @@ final class RequestsDuringRollsTest {
   }
 
   private static void readTail(PartitionLog log, Isolation isolation, long end) {
+    // The followers can commit a record before the leader's disk has it. A fetch waits for that.
+    CompletableFuture<Boolean> readable = new CompletableFuture<>();
+    IsolatedPartition partition = new IsolatedPartition(log, isolation);
+    try (var _ = partition.awaitBeyond(end - 1, () -> readable.complete(true))) {
+      assertThat(readable).succeedsWithin(ThreeNodes.TIMEOUT);
+    }
     LogRead read = log.read(end - 1, 1 << 20, isolation).join();
     read.discard();
     if (end > log.logStartOffset()) {
