@@ -55,17 +55,24 @@ final class ShareContents {
     TopicPartition partition = new TopicPartition(topic, 0);
     List<String> lines = new ArrayList<>(List.of(line("group", group)));
     try (KafkaShareConsumer<byte[], byte[]> consumer = kafka.shareConsumer(group, topic)) {
+      List<ConsumerRecord<byte[], byte[]>> released = new ArrayList<>();
       for (var record : Await.until("records", () -> consumer.poll(POLL), got -> !got.isEmpty())) {
         AcknowledgeType outcome = OUTCOMES.get((int) record.offset());
-        consumer.acknowledge(record, outcome);
         if (outcome == AcknowledgeType.RELEASE) {
-          lines.add(line("unfinished", group, partition, record.offset(), 1));
-        } else if (outcome == AcknowledgeType.REJECT) {
-          commit(consumer);
+          released.add(record);
+          continue;
+        }
+        consumer.acknowledge(record, outcome);
+        commit(consumer);
+        if (outcome == AcknowledgeType.REJECT) {
           lines.add(deadLetterLine(kafka, group, record, new TopicPartition(deadLetterTopic, 0)));
         }
       }
-      commit(consumer);
+      // Closing sends these. After a commit, a background fetch could deliver the records again.
+      for (var record : released) {
+        consumer.acknowledge(record, AcknowledgeType.RELEASE);
+        lines.add(line("unfinished", group, partition, record.offset(), 1));
+      }
     }
     String progress = line("share", group, partition, 1, 2);
     Await.until(progress, () -> progressLine(kafka, group, partition), progress::equals);
