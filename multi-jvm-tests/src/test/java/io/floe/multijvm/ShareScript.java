@@ -1,6 +1,7 @@
 package io.floe.multijvm;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Comparator.comparing;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -276,7 +277,10 @@ final class ShareScript implements AutoCloseable {
   }
 
   private ApiMessage fetch(Step step, String fields, String topics) throws Exception {
-    return inSession(ApiKeys.SHARE_FETCH, step, fields, topics);
+    var response = (ShareFetchResponseData) inSession(ApiKeys.SHARE_FETCH, step, fields, topics);
+    // Kafka orders the topics by a hash of their random ids. Put the script's own topic last.
+    response.responses().sort(comparing(topic -> topic.topicId().equals(topicId)));
+    return response;
   }
 
   private ApiMessage acknowledge(Step step, boolean renews, String topics) throws Exception {
