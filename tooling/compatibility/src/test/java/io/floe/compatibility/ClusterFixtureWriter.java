@@ -409,9 +409,7 @@ final class ClusterFixtureWriter implements AutoCloseable {
     for (FloeProcess node : nodes) {
       ready.add(node.awaitReady());
     }
-    try (KafkaClients kafka = new KafkaClients(ready.getFirst().path("kafka").asText())) {
-      kafka.awaitBrokers(ready.stream().map(line -> line.path("kafka").asText()).toList());
-    }
+    DirectRequests.awaitBrokers(ready.stream().map(line -> line.path("kafka").asText()).toList());
     return ready.getFirst();
   }
 

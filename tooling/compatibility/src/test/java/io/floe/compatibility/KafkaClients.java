@@ -1,12 +1,9 @@
 package io.floe.compatibility;
 
 import java.time.Duration;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
@@ -78,17 +75,6 @@ final class KafkaClients implements AutoCloseable {
     Map<String, Object> all = new HashMap<>(common);
     all.putAll(settings);
     return all;
-  }
-
-  /// Waits until clients are told exactly these addresses, and none from before the restart.
-  void awaitBrokers(Collection<String> addresses) throws Exception {
-    Await.until(
-        "brokers " + addresses,
-        () ->
-            Await.result(admin.describeCluster().nodes()).stream()
-                .map(KafkaClients::address)
-                .collect(Collectors.toSet()),
-        Set.copyOf(addresses)::equals);
   }
 
   TopicDescription describe(String topic) throws Exception {

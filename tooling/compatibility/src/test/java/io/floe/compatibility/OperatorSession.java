@@ -221,7 +221,8 @@ final class OperatorSession {
     int lost;
     try (FloeProcess third = FloeProcess.start(FloeProcess.MAIN, start, environment)) {
       JsonNode ready = third.awaitReady();
-      awaitBrokers(List.of(first, Await.result(second), ready.path("kafka").asText()));
+      DirectRequests.awaitBrokers(
+          List.of(first, Await.result(second), ready.path("kafka").asText()));
       floe.facts().addAll(JsonFields.of("READY", ready));
       floe.facts()
           .add(
@@ -243,18 +244,9 @@ final class OperatorSession {
               "jobs", () -> kafka.config(KafkaClients.topic("jobs"), "floe.segment.records"));
       floe.facts().add("WALRUS_MAX_SEGMENT_ENTRIES=7 gives floe.segment.records=" + records);
     }
-    awaitBrokers(List.of(first, Await.result(second)));
+    DirectRequests.awaitBrokers(List.of(first, Await.result(second)));
     forceSeal(lost);
     configs.noteDraining();
-  }
-
-  /// Each node has its own view of which nodes are up, and a command may ask any of them.
-  private static void awaitBrokers(List<String> brokers) throws Exception {
-    for (String broker : brokers) {
-      try (KafkaClients direct = new KafkaClients(broker)) {
-        direct.awaitBrokers(brokers);
-      }
-    }
   }
 
   /// Gives node 1 a fourth partition to lead: too few for automatic balancing, enough by hand.

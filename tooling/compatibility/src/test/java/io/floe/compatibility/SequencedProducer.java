@@ -1,8 +1,6 @@
 package io.floe.compatibility;
 
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -24,7 +22,7 @@ final class SequencedProducer {
 
   static long newProducerId(String broker) throws IOException {
     ByteBuffer request = ByteBuffer.allocate(6).putShort((short) -1).putInt(60_000);
-    ByteBuffer reply = call(broker, INIT_PRODUCER_ID, 1, request);
+    ByteBuffer reply = DirectRequests.call(broker, INIT_PRODUCER_ID, 1, request);
     short errorCode = reply.getShort(4);
     if (errorCode != 0) {
       throw new AssertionError("InitProducerId failed with error " + errorCode);
@@ -44,7 +42,7 @@ final class SequencedProducer {
     request.putShort((short) -1).putShort((short) -1).putInt(60_000); // transaction, acks, timeout
     request.putInt(1).putShort((short) name.length).put(name);
     request.putInt(1).putInt(0).putInt(batch.length).put(batch);
-    ByteBuffer reply = call(leader, PRODUCE, 7, request);
+    ByteBuffer reply = DirectRequests.call(leader, PRODUCE, 7, request);
     reply.position(4 + 2 + name.length + 4 + 4); // topic count, name, partition count, index
     return new Reply(reply.getShort(), reply.getLong());
   }
@@ -63,20 +61,5 @@ final class SequencedProducer {
     CRC32C crc = new CRC32C();
     crc.update(batch.array(), ATTRIBUTES_POSITION, batch.capacity() - ATTRIBUTES_POSITION);
     return batch.putInt(CRC_POSITION, (int) crc.getValue()).array();
-  }
-
-  private static ByteBuffer call(String broker, int apiKey, int version, ByteBuffer body)
-      throws IOException {
-    body.flip();
-    ByteBuffer frame = ByteBuffer.allocate(14 + body.remaining());
-    frame.putInt(frame.capacity() - 4).putShort((short) apiKey).putShort((short) version);
-    frame.putInt(1).putShort((short) 0).put(body); // correlation id, empty client id
-    try (Socket socket = Loopback.connect(broker)) {
-      socket.getOutputStream().write(frame.array());
-      DataInputStream in = new DataInputStream(socket.getInputStream());
-      int sizeBytes = in.readInt();
-      in.skipNBytes(4);
-      return ByteBuffer.wrap(in.readNBytes(sizeBytes - 4));
-    }
   }
 }

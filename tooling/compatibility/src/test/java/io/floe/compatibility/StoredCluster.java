@@ -99,7 +99,7 @@ final class StoredCluster {
 
   void checkAndExtend(List<String> brokers) throws Exception {
     try (KafkaClients kafka = new KafkaClients(String.join(",", brokers))) {
-      kafka.awaitBrokers(brokers);
+      DirectRequests.awaitBrokers(brokers);
       checkContents(kafka);
       checkTimeIndex(kafka);
       checkReplicas(kafka, brokers.size());
