@@ -66,6 +66,9 @@ final class QueueClients implements Workload.Running {
         new LogWorkload.Topic(
             DEAD_LETTERS, 1, Map.of("errors.deadletterqueue.group.enable", "true")));
     configureGroup(workload.groupConfigs());
+    if (variant == Variant.COMPACTED) {
+      UniqueJobs.write(bootstrap, history);
+    }
 
     Random seeds = new Random(seed);
     Path directory = Files.createDirectories(cluster.directory().resolve("workers"));

@@ -197,6 +197,9 @@ final class QueueWorker {
 
   /// One in a hundred records is rejected, one always fails, and five fail twice.
   private static AcknowledgeType fate(Delivery delivery) {
+    if (delivery.id().equals(UniqueJobs.FAILING)) {
+      return AcknowledgeType.RELEASE;
+    }
     return switch (new SplittableRandom(delivery.id().hashCode()).nextInt(100)) {
       case 0 -> AcknowledgeType.REJECT;
       case 1 -> AcknowledgeType.RELEASE;
@@ -217,6 +220,8 @@ final class QueueWorker {
 
     /// Records with two open acknowledgements, whose outcomes cannot be told apart.
     private final Set<Place> ambiguous = new HashSet<>();
+
+    private boolean isFirstHolderOfStallingJob;
 
     Instance(String id) throws IOException {
       this.id = id;
@@ -247,7 +252,9 @@ final class QueueWorker {
           if (held.isEmpty()) {
             continue;
           }
-          if (isIncidentDue()) {
+          if (isFirstHolderOfStallingJob) {
+            stall();
+          } else if (isIncidentDue()) {
             crashesNext = !crashesNext;
             if (!crashesNext) {
               crash();
@@ -305,10 +312,18 @@ final class QueueWorker {
     private void stall() throws InterruptedException {
       long operation = history.invoke(id, 0, "stall", "", "");
       Thread.sleep(STALL);
+      while (isFirstHolderOfStallingJob && !hasLostRecord() && !isCalm) {
+        Thread.sleep(100);
+      }
+      isFirstHolderOfStallingJob = false;
       history.ok(operation, "");
-      if (held.keySet().stream().anyMatch(place -> !id.equals(shared.holders().get(place)))) {
+      if (hasLostRecord()) {
         shared.takeovers().incrementAndGet();
       }
+    }
+
+    private boolean hasLostRecord() {
+      return held.keySet().stream().anyMatch(place -> !id.equals(shared.holders().get(place)));
     }
 
     private void acknowledge() throws IOException {
@@ -376,7 +391,8 @@ final class QueueWorker {
           history.invoke(id, 0, QueueCheck.DELIVER, place.partitionName(), ""),
           delivery.toString());
       held.put(place, delivery);
-      shared.holders().put(place, id);
+      String previous = shared.holders().put(place, id);
+      isFirstHolderOfStallingJob |= previous == null && delivery.id().equals(UniqueJobs.STALLING);
     }
 
     private void onOutcome(Place place, String[] fields) {
