@@ -18,6 +18,7 @@ import io.floe.storage.files.OpenFileBudget;
 import io.floe.storage.format.StoreLayout;
 import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.storage.write.SegmentTail;
+import io.floe.testsupport.Waits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -63,18 +64,30 @@ class SegmentReaderTest {
             16 << 10,
             64 << 20,
             2);
-    return SegmentStores.open(settings, StoreTuning.DEFAULT, () -> FileChannelIo.create(64));
+    StoreTuning tuning = StoreTuning.DEFAULT.withWriteBackNanos(1_000_000);
+    return SegmentStores.open(settings, tuning, () -> FileChannelIo.create(64));
   }
 
-  /// Some four megabytes, durable. Returns the segment as readers see it.
+  /// Some four megabytes, all in the file. Returns the segment as readers see it.
   private StoredSegment write(SegmentStore store) throws Exception {
     TestLog log = TestLog.open(store, TestLog.spec(ID.value(), 0, false));
     for (int i = 0; i < BATCHES; i++) {
       var batch = TestLog.batch(4_000, i, 1);
       written.write(TestLog.stamped(batch, log.append(batch)).array());
+      if (i % 100 == 0) {
+        // Only an append evicts from the cache, and only bytes that the file already has.
+        awaitWritten(log);
+      }
     }
+    return awaitWritten(log);
+  }
+
+  /// Durable batches can be in the journal alone, and a read of the file ends before them.
+  private static StoredSegment awaitWritten(TestLog log) throws InterruptedException {
     log.awaitDurable();
-    return ((SegmentTail) log.segment()).stored();
+    StoredSegment stored = ((SegmentTail) log.segment()).stored();
+    Waits.await().until(() -> stored.written().endOffset() == log.segment().endOffset());
+    return stored;
   }
 
   @Test
@@ -207,8 +220,8 @@ class SegmentReaderTest {
       TestLog log = TestLog.open(store, TestLog.spec(ID.value(), 0, false));
       for (int i = 0; i < 5; i++) {
         log.append(TestLog.batch(700_000, i, 1));
+        awaitWritten(log);
       }
-      log.awaitDurable();
       try (LogSlice slice = store.reads().read(ID, 1, 5, 1)) {
         assertThat(slice).isInstanceOf(FileSlice.class);
         assertThat(slice.nextOffset()).isEqualTo(2);
