@@ -90,10 +90,11 @@ public final class SegmentCreator {
   }
 
   /// After the descriptor: without one, recovery would take a reused file's batches for this
-  /// segment.
+  /// segment. It could do the same where a power loss drops an unsynced write, so a segment that is
+  /// synced later always gets a new file.
   private void createDataFile(SegmentTail tail, Set<Path> directories) throws StoreException {
     Path log = layout.log(tail.spec().id());
-    if (tail.lifecycle().isHot() && pool.moveOldestTo(log)) {
+    if (tail.lifecycle().isHot() && !tail.spec().isSyncedLater() && pool.moveOldestTo(log)) {
       directories.add(layout.pool());
     } else {
       disk.io().close(disk.openBlocks(log, StorageIo.Mode.CREATE));

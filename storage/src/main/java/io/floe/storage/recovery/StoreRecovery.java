@@ -156,9 +156,7 @@ public final class StoreRecovery {
     newSegments.deleteFile();
     finishCopies();
     for (int from = 0; from < verdicts.size(); from += SYNCS_IN_FLIGHT) {
-      sync(
-          verdicts.subList(from, Math.min(verdicts.size(), from + SYNCS_IN_FLIGHT)),
-          wasMachineDown);
+      sync(verdicts.subList(from, Math.min(verdicts.size(), from + SYNCS_IN_FLIGHT)));
     }
     verdicts.forEach(this::publish);
     removeLeftovers();
@@ -401,17 +399,17 @@ public final class StoreRecovery {
     return new StoreMarks.Marks(inDoubt, damaged);
   }
 
-  private void sync(List<Verdict> verdicts, boolean wasMachineDown)
-      throws StoreException, IOException {
+  private void sync(List<Verdict> verdicts) throws StoreException, IOException {
     List<Disk.Pending> syncs = new ArrayList<>();
     try {
       for (Verdict verdict : verdicts) {
         SegmentId id = verdict.spec().id();
-        if (!logs.contains(id.value()) || !verdict.isRecorded()) {
+        boolean mustErase = verdict.spec().isSyncedLater() && verdict.damaged().isEmpty();
+        if (!logs.contains(id.value()) || !(verdict.isRecorded() || mustErase)) {
           continue;
         }
         StorageFile file = disk.openBlocks(layout.log(id), StorageIo.Mode.WRITE);
-        if (wasMachineDown && verdict.spec().isSyncedLater() && verdict.damaged().isEmpty()) {
+        if (mustErase) {
           eraseFrom(file, verdict.position());
         }
         syncs.add(new Disk.Pending(file, 0, disk.startSync(file)));

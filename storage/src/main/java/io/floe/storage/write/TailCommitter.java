@@ -207,7 +207,12 @@ final class TailCommitter implements Journaled {
       }
       if (commits.mayBypass(generation)) {
         SegmentEnd end = commits.beginBypass(buffer.end());
-        boolean isSynced = mustSync || tail.fence() != null || !commits.mayBypassUnsynced(end);
+        // Recovery erases nothing in a damaged file, so a lost write could expose stale batches.
+        boolean isSynced =
+            mustSync
+                || tail.fence() != null
+                || !commits.mayBypassUnsynced(end)
+                || !stored.view().damaged().isEmpty();
         return new Flush(tail, commits.writtenPosition(), end.position(), true, isSynced);
       }
       if (!tryQueue()) {
