@@ -27,7 +27,6 @@ import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.ForwardingIo;
 import io.floe.testsupport.disk.PowerLoss;
 import io.floe.testsupport.disk.Transfer;
-import io.floe.testsupport.disk.UnsyncedWrite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -47,8 +46,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Predicate;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -332,26 +329,6 @@ class SyncedLaterTest {
     assertThat(StoreMarks.decode(Files.readAllBytes(marks), marks).bySegment()).isEmpty();
   }
 
-  /// What a loss of power leaves: everything but some writes.
-  private static PowerLoss sparing(PowerLoss.Fate fate, Predicate<UnsyncedWrite> hit) {
-    return new PowerLoss() {
-      @Override
-      public Fate fateOf(UnsyncedWrite write) {
-        return hit.test(write) ? fate : Fate.KEPT;
-      }
-
-      @Override
-      public int namesKept(int unsynced) {
-        return unsynced;
-      }
-
-      @Override
-      public RandomGenerator random() {
-        return new Random(1);
-      }
-    };
-  }
-
   private static boolean isJournal(Path file) {
     return file.toString().endsWith(".journal");
   }
@@ -387,7 +364,7 @@ class SyncedLaterTest {
         .isInstanceOf(IllegalStateException.class);
     store.close();
     io.applyPowerLoss(
-        sparing(
+        PowerLoss.only(
             PowerLoss.Fate.DESTROYED, write -> !isJournal(write.path()) && write.position() == 0));
     try (SegmentStore again = open(faulty())) {
       RecoveredSegment found = again.recovered().getFirst();

@@ -1,6 +1,8 @@
 package io.floe.testsupport.disk;
 
 import java.util.List;
+import java.util.Random;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
@@ -39,6 +41,26 @@ public interface PowerLoss {
   /// Everything that was not synced is gone.
   static PowerLoss everythingUnsynced() {
     return of(0, List.of(Fate.DROPPED), false);
+  }
+
+  /// The matching writes get this fate. All other writes and all names are kept.
+  static PowerLoss only(Fate fate, Predicate<UnsyncedWrite> hit) {
+    return new PowerLoss() {
+      @Override
+      public Fate fateOf(UnsyncedWrite write) {
+        return hit.test(write) ? fate : Fate.KEPT;
+      }
+
+      @Override
+      public int namesKept(int unsynced) {
+        return unsynced;
+      }
+
+      @Override
+      public RandomGenerator random() {
+        return new Random(1);
+      }
+    };
   }
 
   /// Each unsynced write is kept, dropped or torn, and a random part of the unsynced names stays.
