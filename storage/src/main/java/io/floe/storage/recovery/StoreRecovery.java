@@ -465,8 +465,8 @@ public final class StoreRecovery {
     long blockStart = AlignedMemory.roundDown(end, Disk.BLOCK_BYTES);
     if (blockStart < end) {
       MemorySegment block = AlignedMemory.allocate(Arena.ofAuto(), Disk.BLOCK_BYTES);
-      // Unlike a repair, this must not write back zeros for records that it failed to read.
-      disk.read(file, blockStart, block);
+      // An unreadable block reads as zeros, so it is not written and its records survive.
+      new RetriedReads(disk, file).read(blockStart, block, (at, into) -> disk.read(file, at, into));
       MemorySegment rest = block.asSlice(end - blockStart);
       if (rest.mismatch(MemorySegment.ofArray(new byte[(int) rest.byteSize()])) >= 0) {
         rest.fill((byte) 0);

@@ -14,17 +14,21 @@ import io.floe.storage.TestLog;
 import io.floe.storage.TestLogging;
 import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.format.StoreLayout;
+import io.floe.storage.io.Errno;
 import io.floe.storage.io.channel.FileChannelIo;
 import io.floe.testsupport.Waits;
+import io.floe.testsupport.disk.Fault;
 import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.PowerLoss;
-import io.floe.testsupport.disk.UnsyncedWrite;
+import io.floe.testsupport.disk.Transfer;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Random;
-import java.util.random.RandomGenerator;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,22 +42,8 @@ class StaleBatchesTest {
   private static final int STALE_BYTES = 9_000;
 
   private static final PowerLoss KEEPS_ONLY_THE_JOURNAL =
-      new PowerLoss() {
-        @Override
-        public Fate fateOf(UnsyncedWrite write) {
-          return write.path().toString().endsWith(".journal") ? Fate.KEPT : Fate.DROPPED;
-        }
-
-        @Override
-        public int namesKept(int unsynced) {
-          return unsynced;
-        }
-
-        @Override
-        public RandomGenerator random() {
-          return new Random(1);
-        }
-      };
+      PowerLoss.only(
+          PowerLoss.Fate.DROPPED, write -> !write.path().toString().endsWith(".journal"));
 
   @TempDir(factory = MemoryDirectory.class)
   Path directory;
@@ -120,6 +110,47 @@ class StaleBatchesTest {
     }
 
     assertNoStaleBatch(second, spec, spec.baseOffset() + kept);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, true", "1000, false"})
+  void readErrorsWhileErasingLoseNoRecord(int failures, boolean isErased) throws Exception {
+    SegmentSpec spec = syncedLater(1);
+    Path file = layout().log(spec.id());
+    try (SegmentStore store = open(boot("first"))) {
+      TestLog.open(store, spec).appendOneByOne(1, 100);
+    }
+    open(boot("first")).close();
+    byte[] erased = Files.readAllBytes(file);
+    // The erasure makes the last read of a recovery.
+    leaveStaleBatch(spec, 1);
+    AtomicInteger last = new AtomicInteger();
+    open(failingReads(file, last, _ -> false)).close();
+    leaveStaleBatch(spec, 1);
+    byte[] unchanged = Arrays.copyOf(Files.readAllBytes(file), erased.length);
+
+    AtomicInteger reads = new AtomicInteger();
+    try (SegmentStore store =
+        open(failingReads(file, reads, n -> n >= last.get() && n < last.get() + failures))) {
+      RecoveredSegment found = store.recovered().getFirst();
+      assertThat(found.endOffset()).isEqualTo(spec.baseOffset() + 1);
+      assertThat(found.damaged()).isEmpty();
+    }
+
+    assertThat(reads).hasValueGreaterThan(last.get());
+    assertThat(file).hasBinaryContent(isErased ? erased : unchanged);
+  }
+
+  private FaultyIo failingReads(Path file, AtomicInteger reads, IntPredicate fails) {
+    FaultyIo io = boot("first");
+    io.add(
+        Fault.failIf(
+            t ->
+                t.kind() == Transfer.Kind.READ
+                    && t.path().equals(file)
+                    && fails.test(reads.incrementAndGet()),
+            Errno.EIO));
+    return io;
   }
 
   /// A batch that bypassed the journal, and whose journal record a crash prevented.
