@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// Uses schemas, a queue, a mirror and tiered storage from the command line, on node processes, and
-/// then restores the node from its object store. Besides exit codes and JSON fields, it notes the
-/// records that each feature returns.
+/// Uses schemas, a queue, a mirror, a table and tiered storage from the command line, on node
+/// processes, and then restores the node from its object store. Besides exit codes and JSON fields,
+/// it notes the records that each feature returns.
 final class FeatureSession {
   private final Path directory;
   private final Operator floe;
@@ -32,6 +32,9 @@ final class FeatureSession {
       session.useSchemas();
       session.useAQueue();
       session.useAMirror(source.awaitReady().path("kafka").asText());
+      if (TableFixture.isSupported()) {
+        session.useATable();
+      }
       session.useTiering();
       node.kill();
       var _ = node.awaitExit();
@@ -58,6 +61,11 @@ final class FeatureSession {
         floe.groups.partitions = 1
         """
             .formatted(Files.createDirectory(directory.resolve("store")));
+    if (TableFixture.isSupported()) {
+      config +=
+          "floe.tables.url = \"file://%s\""
+              .formatted(Files.createDirectory(directory.resolve("lake")));
+    }
     return Files.writeString(directory.resolve("floe.conf"), config).toString();
   }
 
@@ -130,6 +138,26 @@ final class FeatureSession {
     floe.run("mirror promote old");
     floe.run("mirror delete old");
     floe.pipeInto("produce events", "third\n");
+  }
+
+  private void useATable() throws Exception {
+    floe.run("topic create prices -p 1");
+    floe.pipeInto("produce prices", "{\"item\": \"tea\", \"price\": 4.5}\n");
+    floe.run("schema infer prices");
+    floe.run("schema infer missing");
+    floe.run("topic alter prices -c floe.table=sideways");
+    floe.run("topic alter prices -c floe.table=append");
+    floe.run("table flush prices --json");
+    floe.run("table list --json");
+    floe.run("table status prices --json");
+    floe.run("table status missing");
+    floe.run("table verify prices --json");
+    floe.run("table resume prices --json --dry-run");
+    floe.run("table drop prices --yes");
+    floe.run("topic alter prices -c floe.table=off");
+    floe.run("table drop prices");
+    floe.run("table drop prices --json --yes");
+    floe.run("topic delete prices");
   }
 
   private void useTiering() throws Exception {

@@ -2,6 +2,7 @@ package io.floe.compatibility;
 
 import static io.floe.compatibility.TableFixture.APPEND;
 import static io.floe.compatibility.TableFixture.CHECKED;
+import static io.floe.compatibility.TableFixture.DEBEZIUM;
 import static io.floe.compatibility.TableFixture.UPSERT;
 import static io.floe.compatibility.TableFixture.send;
 import static io.floe.compatibility.TableFixture.sendItem;
@@ -31,7 +32,7 @@ final class StoredTableTest {
   @TempDir private Path directory;
 
   static List<Release> releases() throws IOException {
-    return Release.with(RecordRelease.TABLE_NODE);
+    return Release.forThisSuiteWith(RecordRelease.TABLE_NODE);
   }
 
   @ParameterizedTest
@@ -39,17 +40,27 @@ final class StoredTableTest {
   void continuesTables(Release release) throws Exception {
     List<String> expected =
         new ArrayList<>(Fixture.unpack(release.file(RecordRelease.TABLE_NODE), directory));
+    // The fixture of format version 15 has no `debezium` table.
+    List<String> names =
+        Fixture.select(expected, "row").stream().map(words -> words.get(1)).distinct().toList();
     try (TableFixture tables = new TableFixture(directory);
         KafkaClients kafka = tables.kafka();
         var producer = kafka.producer(Map.of())) {
-      assertThat(rows(tables)).containsExactlyInAnyOrderElementsOf(expected);
+      assertThat(rows(tables, names)).containsExactlyInAnyOrderElementsOf(expected);
 
       expected.removeIf(row -> row.matches("row " + UPSERT + " \\d+ k[23] .*"));
       expected.add(sendItem(producer, APPEND, "k2", 30));
       expected.add(sendItem(producer, UPSERT, "k2", 31));
       tables.flush(UPSERT, send(producer, UPSERT, "k3", null) + 1);
       assertThat(tables.flush(APPEND, 12).at("/contents/errorRows").asLong()).isEqualTo(1);
-      assertThat(rows(tables)).containsExactlyInAnyOrderElementsOf(expected);
+      if (names.contains(DEBEZIUM)) {
+        ChangeEvents changes = new ChangeEvents(producer, DEBEZIUM);
+        expected.removeIf(row -> ChangeEvents.isRowOf(row, 2) || ChangeEvents.isRowOf(row, 3));
+        expected.add(changes.write("u", 2, 42));
+        changes.delete(3);
+        tables.flush(DEBEZIUM, 26);
+      }
+      assertThat(rows(tables, names)).containsExactlyInAnyOrderElementsOf(expected);
 
       assertThat(send(producer, CHECKED, "k", TableFixture.item(1))).isZero();
       assertThatThrownBy(() -> send(producer, CHECKED, "k", TableFixture.truncatedItem()))
@@ -57,9 +68,9 @@ final class StoredTableTest {
     }
   }
 
-  private static List<String> rows(TableFixture tables) throws Exception {
+  private static List<String> rows(TableFixture tables, List<String> names) throws Exception {
     List<String> rows = new ArrayList<>();
-    for (String name : List.of(APPEND, UPSERT)) {
+    for (String name : names) {
       String location =
           tables
               .call("GET", "/iceberg/v1/namespaces/floe/tables/" + name, "")

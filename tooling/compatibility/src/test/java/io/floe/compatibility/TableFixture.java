@@ -22,14 +22,15 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/// A node with an `append` table, an `upsert` table and a topic with schema validation. Iceberg's
-/// files hold absolute URLs, so the tables are in an S3 bucket, which is stored as a directory.
+/// A node with a table of each mode and a topic with schema validation. Iceberg's files hold
+/// absolute URLs, so the tables are in an S3 bucket, which is stored as a directory.
 ///
 /// Its contents are lines `row TABLE OFFSET KEY QUANTITY`, with `error` for a bad record's
 /// quantity.
 final class TableFixture implements AutoCloseable {
   static final String APPEND = "orders";
   static final String UPSERT = "stock";
+  static final String DEBEZIUM = "items";
   static final String CHECKED = "checked";
   static final String BUCKET = "s3://lake/";
 
@@ -96,14 +97,17 @@ final class TableFixture implements AutoCloseable {
     return JSON.readTree(response.body());
   }
 
-  /// Waits until a table has the records below an offset.
-  JsonNode flush(String table, long offset) throws Exception {
+  /// Waits until a table has this many records of its topic, counted over all partitions.
+  JsonNode flush(String table, long records) throws Exception {
     var _ = call("POST", "/v1/tables/" + table + "/flush", "");
     return Await.until(
         "table " + table,
         () -> call("GET", "/v1/tables/" + table, ""),
-        status ->
-            status.hasNonNull("contents") && status.at("/partitions/0/offset").asLong() == offset);
+        status -> status.hasNonNull("contents") && sumOfOffsets(status) == records);
+  }
+
+  private static long sumOfOffsets(JsonNode status) {
+    return status.path("partitions").valueStream().mapToLong(p -> p.path("offset").asLong()).sum();
   }
 
   /// An Avro record of schema 1, for a quantity below 64.
@@ -140,9 +144,9 @@ final class TableFixture implements AutoCloseable {
                 "POST",
                 "/registry/subjects/items/versions",
                 JSON.writeValueAsString(Map.of("schema", SCHEMA)));
-        create(kafka, APPEND, "floe.table", "append");
-        create(kafka, UPSERT, "floe.table", "upsert");
-        create(kafka, CHECKED, "floe.schema.validation", "full");
+        create(kafka, APPEND, 1, "floe.table", "append");
+        create(kafka, UPSERT, 1, "floe.table", "upsert");
+        create(kafka, CHECKED, 1, "floe.schema.validation", "full");
         for (int i = 0; i < 10; i++) {
           rows.add(sendItem(producer, APPEND, "k" + i, i));
           String row = sendItem(producer, UPSERT, "k" + i, i);
@@ -160,27 +164,50 @@ final class TableFixture implements AutoCloseable {
         send(producer, UPSERT, "k1", null);
         tables.flush(APPEND, 11);
         tables.flush(UPSERT, 12);
-        // The table cannot be built again from the log.
-        Await.result(
-            kafka
-                .admin()
-                .deleteRecords(
-                    Map.of(new TopicPartition(APPEND, 0), RecordsToDelete.beforeOffset(5)))
-                .all());
+        trim(kafka, APPEND, 5);
+        rows.addAll(writeChanges(tables, kafka, producer));
       }
       tables.stop();
     }
     Fixture.pack(directory, rows, zip);
   }
 
-  private static void create(KafkaClients kafka, String topic, String setting, String value)
+  /// Inserts the ids 0 to 19 in one commit. The next commit updates id 0 and deletes id 1.
+  private static List<String> writeChanges(
+      TableFixture tables, KafkaClients kafka, KafkaProducer<byte[], byte[]> producer)
+      throws Exception {
+    create(kafka, DEBEZIUM, ChangeEvents.PARTITIONS, "floe.table", "debezium");
+    ChangeEvents changes = new ChangeEvents(producer, DEBEZIUM);
+    List<String> rows = new ArrayList<>();
+    for (int id = 0; id < 20; id++) {
+      String row = changes.write("c", id, id);
+      if (id >= 2) {
+        rows.add(row);
+      }
+    }
+    tables.flush(DEBEZIUM, 20);
+    rows.add(changes.write("u", 0, 40));
+    changes.delete(1);
+    tables.flush(DEBEZIUM, 23);
+    trim(kafka, DEBEZIUM, 5);
+    return rows;
+  }
+
+  /// Deletes the first records of partition 0, so that the table cannot be rebuilt from the log.
+  private static void trim(KafkaClients kafka, String topic, long offset) throws Exception {
+    var before = Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(offset));
+    Await.result(kafka.admin().deleteRecords(before).all());
+  }
+
+  private static void create(
+      KafkaClients kafka, String topic, int partitions, String setting, String value)
       throws Exception {
     Map<String, String> configs =
         Map.of("retention.ms", "-1", "floe.schema.subjects", "items", setting, value);
     Await.result(
         kafka
             .admin()
-            .createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(configs)))
+            .createTopics(List.of(new NewTopic(topic, partitions, (short) 1).configs(configs)))
             .all());
   }
 
