@@ -15,10 +15,10 @@ import java.util.stream.Collectors;
 
 /// Prints values with the name of every field, and remembers their classes. `toString` would leave
 /// out keys and payloads.
-final class FieldValues {
+public final class FieldValues {
   final Set<Class<?>> seen = new HashSet<>();
 
-  String of(Object value) {
+  public String of(Object value) {
     return switch (value) {
       case null -> "null";
       case String text -> '"' + text + '"';

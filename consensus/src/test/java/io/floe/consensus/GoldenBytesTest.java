@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.consensus.metadata.core.CommandCodec;
 import io.floe.consensus.metadata.core.CommandResult;
-import io.floe.consensus.metadata.core.MetadataCodec;
 import io.floe.consensus.metadata.core.MetadataCommand;
-import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataSnapshot;
 import io.floe.consensus.raft.core.DurableEvent;
 import io.floe.consensus.raft.core.Membership;
@@ -20,6 +18,7 @@ import io.floe.consensus.recovery.RecoveryPlan;
 import io.floe.consensus.recovery.RecoveryRefused;
 import io.floe.consensus.transaction.TransactionRecord;
 import io.floe.consensus.transaction.TransactionRecordCodec;
+import io.floe.model.metadata.SegmentState;
 import io.floe.model.mirror.MirrorChange;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,16 +41,16 @@ class GoldenBytesTest {
   /// The feature level of each metadata version, from version 1.
   private static final List<Integer> LEVELS = List.of(1, 1, 1, 1, 1, 1, 2, 3, 5, 6, 7, 9, 10, 11);
 
-  /// The newest metadata version that is released, and the commands and events up to it.
-  private static final int RELEASED_VERSION = 13;
+  /// The newest released metadata version, that of 0.4.0.
+  private static final int RELEASED_VERSION = 14;
 
-  private static final int RELEASED_LINES = 216;
+  /// The number of command lines that the feature levels up to that version's accept.
+  private static final int RELEASED_LINES = 132;
 
   private static final List<Class<?>> ROOTS =
       List.of(
           MetadataCommand.class,
           CommandResult.class,
-          MetadataEvent.class,
           RaftMessage.class,
           DurableEvent.class,
           TransactionRecord.class);
@@ -80,7 +79,6 @@ class GoldenBytesTest {
       return switch (format) {
         case "command" -> new Codec<>(CommandCodec::decode, CommandCodec::encode);
         case "result" -> new Codec<>(CommandCodec::decodeResult, CommandCodec::encodeResult);
-        case "event" -> new Codec<>(MetadataCodec::decode, MetadataCodec::encode);
         case "raft-message" -> new Codec<>(RaftCodec::decodeMessage, RaftCodec::encodeMessage);
         case "raft-batch" -> new Codec<>(RaftCodec::decodeBatch, RaftCodec::encodeBatch);
         case "raft-state" -> new Codec<>(RaftCodec::decodeState, RaftCodec::encodeState);
@@ -153,6 +151,8 @@ class GoldenBytesTest {
     assertThat(cases).contains(MirrorChange.Verified.class);
 
     cases.removeAll(values.seen);
+    // A command holds only sealed segments. SnapshotPiecesTest has the other states.
+    cases.removeAll(List.of(SegmentState.Open.class, SegmentState.Sealing.class));
     assertThat(cases).as("cases without a line in golden/formats.txt").isEmpty();
   }
 
@@ -180,15 +180,17 @@ class GoldenBytesTest {
     }
   }
 
+  /// Counts by level, so that it also catches a new version that names a released level.
   @Test
-  void aReleasedVersionGainsNoCommandOrEvent() throws IOException {
+  void aReleasedLevelGainsNoCommand() throws IOException {
+    int releasedLevel = LEVELS.get(RELEASED_VERSION - 1);
     long released =
         lines().stream()
-            .filter(line -> line.format().equals("command") || line.format().equals("event"))
-            .filter(line -> line.bytes()[0] <= RELEASED_VERSION)
+            .filter(line -> line.format().equals("command"))
+            .filter(line -> LEVELS.get(line.bytes()[0] - 1) <= releasedLevel)
             .count();
     assertThat(released)
-        .as("lines that released nodes can read; a new case needs the newest version")
+        .as("commands of released levels; a new one needs a level above %s", releasedLevel)
         .isEqualTo(RELEASED_LINES);
   }
 }

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.consensus.metadata.core.CommandCodec;
 import io.floe.consensus.metadata.core.Decision;
-import io.floe.consensus.metadata.core.MetadataCodec;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.SealAndOpenItem;
-import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.MetadataSnapshot;
 import io.floe.consensus.metadata.core.Refusal;
@@ -200,8 +198,6 @@ class NodeStartupTest implements NodeStartup.Effects {
     assertThat(state.node(new NodeId(1))).isEqualTo(withListener(node(2, 1)));
     assertThat(CommandCodec.levelOf(registration)).isEqualTo(FeatureLevel.TOPIC_SETTINGS);
     assertThat(CommandCodec.decode(CommandCodec.encode(registration))).isEqualTo(registration);
-    MetadataEvent event = accepted.events().getFirst();
-    assertThat(MetadataCodec.decode(MetadataCodec.encode(event))).isEqualTo(event);
     MetadataSnapshot.Assembler snapshot = new MetadataSnapshot.Assembler();
     MetadataSnapshot.write(state, snapshot::add);
     assertThat(snapshot.done().node(new NodeId(1))).isEqualTo(withListener(node(2, 1)));

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.consensus.health.Doctor;
 import io.floe.consensus.metadata.core.CommandCodec;
 import io.floe.consensus.metadata.core.Decision;
-import io.floe.consensus.metadata.core.MetadataCodec;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.AssignReplicas;
 import io.floe.consensus.metadata.core.MetadataCommand.CancelReassignments;
@@ -18,7 +17,6 @@ import io.floe.consensus.metadata.core.MetadataCommand.ElectPreferredLeaders;
 import io.floe.consensus.metadata.core.MetadataCommand.Placing;
 import io.floe.consensus.metadata.core.MetadataCommand.RaiseFeatureLevel;
 import io.floe.consensus.metadata.core.MetadataCommand.SetDraining;
-import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataInvariants;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.MetadataSnapshot;
@@ -351,10 +349,8 @@ final class ReplicaAssignmentTest {
             reassignment(null))) {
       assertThat(initial.tryApply(command).message()).contains("floe cluster upgrade finalize");
       assertThat(CommandCodec.decode(CommandCodec.encode(command))).isEqualTo(command);
-      for (MetadataEvent event :
-          ((Decision.Accepted) MetadataMachine.decide(cluster.state, command)).events()) {
-        assertThat(MetadataCodec.decode(MetadataCodec.encode(event))).isEqualTo(event);
-      }
+      assertThat(MetadataMachine.decide(cluster.state, command))
+          .isInstanceOf(Decision.Accepted.class);
       cluster.apply(command);
       MetadataSnapshot.Assembler assembler = new MetadataSnapshot.Assembler();
       MetadataSnapshot.write(cluster.state, assembler::add);
@@ -368,12 +364,5 @@ final class ReplicaAssignmentTest {
     String oneEntry = "00000001" + "00000000" + "0002" + "00000005" + "00000003";
     assertThat(HexFormat.of().formatHex(CommandCodec.encode(reassignment(2, 5, 3))))
         .isEqualTo("0717" + topic + oneEntry + "01" + "00000002");
-    var assignments = new TreeMap<>(Map.of(0, new ReplicaAssignment(nodes(5, 3), nodes(1))));
-    assertThat(
-            HexFormat.of()
-                .formatHex(
-                    MetadataCodec.encode(
-                        new MetadataEvent.ReplicasAssigned(topicId(1), assignments))))
-        .isEqualTo("0717" + topic + oneEntry + "01" + "0001" + "00000001");
   }
 }

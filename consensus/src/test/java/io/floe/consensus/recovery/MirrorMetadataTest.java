@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.consensus.metadata.core.CommandCodec;
 import io.floe.consensus.metadata.core.Decision;
-import io.floe.consensus.metadata.core.MetadataCodec;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.AlterTopicConfigs;
 import io.floe.consensus.metadata.core.MetadataCommand.ConfigChange;
@@ -15,7 +14,6 @@ import io.floe.consensus.metadata.core.MetadataInvariants;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.MetadataSnapshot;
 import io.floe.consensus.metadata.core.MirrorCommand;
-import io.floe.consensus.metadata.core.MirrorEvent;
 import io.floe.consensus.metadata.core.TableCommand;
 import io.floe.consensus.placement.NextSegment;
 import io.floe.consensus.retention.RetentionPolicy;
@@ -101,10 +99,6 @@ final class MirrorMetadataTest {
     Decision decision = MetadataMachine.decide(state, command);
     assertThat(decision).isInstanceOf(Decision.Accepted.class);
     for (MetadataEvent event : ((Decision.Accepted) decision).events()) {
-      assertThat(MetadataCodec.decode(MetadataCodec.encode(event))).isEqualTo(event);
-      if (event instanceof MirrorEvent) {
-        bytes.add(HexFormat.of().formatHex(MetadataCodec.encode(event)));
-      }
       state = MetadataMachine.apply(state, event);
     }
     MetadataSnapshot.Assembler assembler = new MetadataSnapshot.Assembler();
@@ -134,7 +128,7 @@ final class MirrorMetadataTest {
   }
 
   @Test
-  void commandsEventsAndSnapshotsKeepTheirBytes() throws IOException {
+  void commandsAndSnapshotsKeepTheirBytes() throws IOException {
     accept(new MirrorChange.Alter("old", version(), SPEC));
     accept(new MirrorChange.SetPaused("old", List.of(ID), true));
     accept(new MirrorChange.Fail(ID, "corrupt", false));

@@ -6,12 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.consensus.metadata.core.CommandCodec;
 import io.floe.consensus.metadata.core.Decision;
-import io.floe.consensus.metadata.core.MetadataCodec;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.metadata.core.MetadataSnapshot;
 import io.floe.consensus.metadata.core.SchemaCommand;
-import io.floe.consensus.metadata.core.SchemaEvent;
 import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Membership;
 import io.floe.model.metadata.FeatureLevel;
@@ -83,12 +81,10 @@ final class SchemaMetadataTest {
   }
 
   @Test
-  void commandsAndEventsKeepTheirBytes() {
+  void commandsKeepTheirBytes() {
     for (SchemaChange change : CHANGES) {
       assertThat(CommandCodec.decode(CommandCodec.encode(new SchemaCommand(change, 9))))
           .isEqualTo(new SchemaCommand(change, 9));
-      assertThat(MetadataCodec.decode(MetadataCodec.encode(new SchemaEvent(change))))
-          .isEqualTo(new SchemaEvent(change));
     }
     assertThat(SCHEMA.text().text()).isEqualTo("{}");
     assertThat(
@@ -128,9 +124,6 @@ final class SchemaMetadataTest {
           assertThat(HexFormat.of().formatHex(CommandCodec.encode(command)))
               .isEqualTo("0e2c0000000000000009" + bytes);
           assertThat(CommandCodec.decode(CommandCodec.encode(command))).isEqualTo(command);
-          byte[] event = MetadataCodec.encode(new SchemaEvent(change));
-          assertThat(HexFormat.of().formatHex(event)).isEqualTo("0e29" + bytes);
-          assertThat(MetadataCodec.decode(event)).isEqualTo(new SchemaEvent(change));
           assertThat(
                   MetadataMachine.decide(after(cluster(FeatureLevel.MIRRORS), first), command)
                       .toString())

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
-/// A change of the metadata that was decided: what is stored, replicated and applied, by every node
-/// in the same order. Holds results (assigned ids, epochs, placement), so that applying one decides
-/// nothing.
+/// A decided change of the metadata. Every node derives the same events from each committed command
+/// and applies them in order. The log stores the commands, not the events. An event holds results
+/// (assigned ids, epochs, placement), so that applying it decides nothing.
 public sealed interface MetadataEvent
     permits MetadataEvent.ClusterFounded,
         MetadataEvent.FeatureLevelRaised,

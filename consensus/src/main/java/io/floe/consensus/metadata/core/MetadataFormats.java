@@ -50,7 +50,7 @@ import org.pcollections.PSortedSet;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
-/// The formats of nodes, topics and segments, which commands, events and snapshots share.
+/// The formats of nodes, topics and segments, which commands and snapshots share.
 final class MetadataFormats {
   static final Format<FeatureLevel> LEVEL =
       U16.as(FeatureLevel.class, MetadataFormats::supportedLevel, FeatureLevel::number);
@@ -95,7 +95,7 @@ final class MetadataFormats {
   static final Format<RecordAges> AGES = record(RecordAges.class, I64, I64);
   static final Format<CompactionState.Pass> PASS =
       record(CompactionState.Pass.class, I64, I64, I64, I64);
-  static final Format<PendingRewrite> REWRITE =
+  private static final Format<PendingRewrite> REWRITE =
       record(PendingRewrite.class, SEGMENT, SEGMENT, SEGMENT, WRITER, REPLICAS);
   static final Format<CompactionState> COMPACTION =
       record(
@@ -106,11 +106,6 @@ final class MetadataFormats {
           list(U8, record(CompactionState.Mark.class, I64, I64)),
           nullable(REWRITE),
           nullable(PASS));
-
-  /// Without the revision and the object, which a segment that was just sealed does not have.
-  static final Format<SegmentState.Sealed> SEALED =
-      Format.of(
-          SegmentState.Sealed.class, 19, MetadataFormats::writeSealed, in -> readSealed(in, false));
 
   /// Without the object, which [TieringCodec] adds.
   ///

@@ -223,7 +223,7 @@ public final class MetadataSnapshot {
     }
     if (version.isAtLeast(MetadataVersion.V13)) {
       MirrorEvent.describe(
-          state.mirrors(), event -> MirrorCodec.EVENTS.format().write(piece(MIRRORS), event));
+          state.mirrors(), event -> MirrorCodec.EVENTS.write(piece(MIRRORS), event));
     }
     Collection<TableRecord> tables = state.tables().byName().values();
     tables.forEach(table -> TableCodec.TABLE.write(piece(TABLE), table));
@@ -384,7 +384,7 @@ public final class MetadataSnapshot {
             quotas =
                 quotas.plus(SecurityCodec.QUOTA_ENTITY.read(in), SecurityCodec.QUOTAS.read(in));
         case SCHEMAS -> SchemaCodec.readPiece(in, schemas);
-        case MIRRORS -> draft.mirrors = MirrorCodec.EVENTS.format().read(in).applyTo(draft.mirrors);
+        case MIRRORS -> draft.mirrors = MirrorCodec.EVENTS.read(in).applyTo(draft.mirrors);
         case TABLE -> draft.tables = draft.tables.with(TableCodec.TABLE.read(in));
         case END -> readEnd(in);
         default -> throw new MalformedBytes("metadata snapshot: unknown piece " + kind);

@@ -9,9 +9,9 @@ import io.floe.model.metadata.FeatureLevel;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The versions of commands, events and snapshot chunks, each with the feature level from which
-/// every node reads it. A value is written in the lowest version that can hold it, so that an older
-/// release reads the log until the cluster uses something that it lacks.
+/// The versions of commands and snapshot chunks, each with the feature level from which every node
+/// reads it. A value is written in the lowest version that can hold it, so that an older release
+/// reads the log until the cluster uses something that it lacks.
 ///
 /// As a function, a version is the rule "always this version" of a [VersionedUnion].
 enum MetadataVersion implements Function<Object, MetadataVersion> {

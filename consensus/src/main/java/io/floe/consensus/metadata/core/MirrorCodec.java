@@ -16,6 +16,7 @@ import static io.floe.model.bytes.Formats.coded;
 import static io.floe.model.bytes.Formats.list;
 import static io.floe.model.bytes.Formats.nullAs;
 import static io.floe.model.bytes.Formats.record;
+import static io.floe.model.bytes.Formats.union;
 import static io.floe.model.metadata.IdFormats.PARTITION;
 import static io.floe.model.metadata.IdFormats.TOPIC_ID;
 
@@ -29,8 +30,8 @@ import io.floe.model.mirror.MirrorTopic;
 import io.floe.model.security.Acl;
 import java.util.List;
 
-/// The formats of mirrors: the changes in their command, and their events, which are also the
-/// pieces of their snapshot.
+/// The formats of mirrors: the changes in their command, and the events that describe their state
+/// in a snapshot.
 final class MirrorCodec {
   private static final Format<MirrorSpec> SPEC =
       record(MirrorSpec.class, TEXT, nullAs("", TEXT), TEXT, nullAs("", TEXT), TEXT, FLAG, I64);
@@ -75,14 +76,14 @@ final class MirrorCodec {
           .add(16, V14, MirrorChange.Verified.class, TOPIC_ID, I64, I64)
           .build();
 
-  static final VersionedUnion<MirrorEvent> EVENTS =
-      VersionedUnion.of(MirrorEvent.class)
-          .add(1, V13, MirrorEvent.MirrorSet.class, TEXT, SPEC, TEXT, FLAG, I64)
-          .add(2, V13, MirrorEvent.MirrorDeleted.class, TEXT)
-          .add(3, V13, MirrorEvent.TopicSet.class, TOPIC)
-          .add(4, V13, MirrorEvent.PartitionSet.class, PARTITION, PROGRESS)
-          .add(5, V13, MirrorEvent.AclTagged.class, TEXT, ACL, FLAG)
-          .add(6, V13, MirrorEvent.ProducerIdsSkipped.class, I64)
+  static final Format<MirrorEvent> EVENTS =
+      union(MirrorEvent.class)
+          .add(1, MirrorEvent.MirrorSet.class, TEXT, SPEC, TEXT, FLAG, I64)
+          .add(2, MirrorEvent.MirrorDeleted.class, TEXT)
+          .add(3, MirrorEvent.TopicSet.class, TOPIC)
+          .add(4, MirrorEvent.PartitionSet.class, PARTITION, PROGRESS)
+          .add(5, MirrorEvent.AclTagged.class, TEXT, ACL, FLAG)
+          .add(6, MirrorEvent.ProducerIdsSkipped.class, I64)
           .build();
 
   private MirrorCodec() {}

@@ -39,8 +39,7 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The formats of the schema registry: the changes in its command and event, and its snapshot
-/// pieces.
+/// The formats of the schema registry: the changes in its command, and its snapshot pieces.
 ///
 /// ```
 ///   A snapshot piece begins with its kind (u8). The kinds come in this order:

@@ -31,7 +31,7 @@ import java.util.Collection;
 import java.util.List;
 import org.pcollections.PSortedMap;
 
-/// The formats of users, ACLs and quotas, which commands, events and snapshots share.
+/// The formats of users, ACLs and quotas, which commands and snapshots share.
 final class SecurityCodec {
   static final Format<ScramMechanism> MECHANISM = coded(ScramMechanism.class, ScramMechanism::code);
   static final Format<List<ScramCredential>> CREDENTIALS =

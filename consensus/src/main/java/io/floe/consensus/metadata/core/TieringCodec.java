@@ -21,9 +21,8 @@ import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TieringState;
 import java.util.Objects;
 
-/// The formats of tiered storage, which commands, events, snapshots and index pages share.
-/// Snapshots and pages hold many objects of one partition, so the partition is stored apart from
-/// them.
+/// The formats of tiered storage, which commands, snapshots and index pages share. Snapshots and
+/// pages hold many objects of one partition, so the partition is stored apart from them.
 ///
 /// ```
 ///   key     text cluster id, i64 segment, i64 sweep, i64 nonce
@@ -58,16 +57,6 @@ public final class TieringCodec {
           in -> {
             ObjectKey first = OBJECT_KEY.read(in);
             return new TieringCommand.Archive(first, in.i32(), readEntry(in, first.partition()));
-          });
-
-  static final Format<TieringEvent.PrefixArchived> PREFIX_ARCHIVED =
-      Format.of(
-          TieringEvent.PrefixArchived.class,
-          PARTITION.bytesMin() + 4 + SEGMENT_RECORD.bytesMin(),
-          (out, e) -> writeEntry(PARTITION.write(out, e.partition()).i32(e.entries()), e.archive()),
-          in -> {
-            PartitionId partition = PARTITION.read(in);
-            return new TieringEvent.PrefixArchived(partition, in.i32(), readEntry(in, partition));
           });
 
   static final Format<TieringState.Point> POINT =

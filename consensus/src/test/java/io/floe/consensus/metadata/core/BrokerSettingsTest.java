@@ -228,7 +228,6 @@ class BrokerSettingsTest {
             .withFile(new NodeId(2), values);
     var event = new MetadataEvent.BrokerSettingsChanged(settings);
     String stored = ab + "0000000100000001" + ab + "00000000" + "0000000100000002" + ab;
-    assertThat(hex.formatHex(MetadataCodec.encode(event))).isEqualTo("0a23" + stored);
 
     List<byte[]> chunks = new ArrayList<>();
     MetadataSnapshot.write(MetadataMachine.apply(cluster.state, event), chunks::add);

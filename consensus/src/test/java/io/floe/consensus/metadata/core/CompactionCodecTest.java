@@ -9,24 +9,16 @@ import io.floe.consensus.metadata.core.MetadataCommand.BeginRewrite;
 import io.floe.consensus.metadata.core.MetadataCommand.CancelRewrite;
 import io.floe.consensus.metadata.core.MetadataCommand.CleanStep;
 import io.floe.consensus.metadata.core.MetadataCommand.CommitRewrite;
-import io.floe.consensus.metadata.core.MetadataEvent.CleanOffsetAdvanced;
-import io.floe.consensus.metadata.core.MetadataEvent.RewriteBegun;
-import io.floe.consensus.metadata.core.MetadataEvent.RewriteCancelled;
-import io.floe.consensus.metadata.core.MetadataEvent.RewriteCommitted;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.metadata.CompactionState;
-import io.floe.model.metadata.CompactionState.Mark;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
-import io.floe.model.metadata.PendingRewrite;
 import io.floe.model.metadata.RecordAges;
 import io.floe.model.metadata.ReplicaId;
-import io.floe.model.metadata.SegmentRecord;
-import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.metadata.WriterId;
 import java.util.HexFormat;
@@ -42,14 +34,11 @@ class CompactionCodecTest {
   private static final List<ReplicaId> TARGETS =
       List.of(new ReplicaId(new NodeId(3), new StoreIncarnation(5)));
   private static final CompactionState.Pass PASS = new CompactionState.Pass(6, 7, 8, 9);
-  private static final PendingRewrite REWRITE =
-      new PendingRewrite(id(10), id(11), id(12), OWNER, TARGETS);
 
   private static final String PARTITION_HEX = longs(7, 1) + "00000002";
   private static final String OWNER_HEX = "00000003" + longs(4);
   private static final String TARGETS_HEX = "0001" + "00000003" + longs(5);
   private static final String PASS_HEX = "01" + longs(6, 7, 8, 9);
-  private static final String REWRITE_HEX = longs(10, 11, 12) + OWNER_HEX + TARGETS_HEX;
 
   private static SegmentId id(long value) {
     return new SegmentId(value);
@@ -67,11 +56,6 @@ class CompactionCodecTest {
     assertThat(HexFormat.of().formatHex(CommandCodec.encode(command))).isEqualTo(hex);
     assertThat(CommandCodec.decode(HexFormat.of().parseHex(hex))).isEqualTo(command);
     assertThat(CommandCodec.levelOf(command)).isEqualTo(FeatureLevel.COMPACTION);
-  }
-
-  private static void assertGolden(MetadataEvent event, String hex) {
-    assertThat(HexFormat.of().formatHex(MetadataCodec.encode(event))).isEqualTo(hex);
-    assertThat(MetadataCodec.decode(HexFormat.of().parseHex(hex))).isEqualTo(event);
   }
 
   @Test
@@ -104,32 +88,6 @@ class CompactionCodecTest {
     assertGolden(
         new AdvanceCleanOffset(PARTITION, 13, 14, 15, new CleanStep(16, NO_TOMBSTONE, null)),
         "0921" + PARTITION_HEX + longs(13, 14, 15, 16, Long.MAX_VALUE) + "00");
-  }
-
-  @Test
-  void goldenBytesOfEvents() {
-    assertGolden(new RewriteBegun(PARTITION, REWRITE), "091f" + PARTITION_HEX + REWRITE_HEX);
-    assertGolden(new RewriteCancelled(PARTITION, REWRITE), "0920" + PARTITION_HEX + REWRITE_HEX);
-    var sealed = new SegmentState.Sealed(15, 16, TARGETS, false);
-    var output =
-        new SegmentRecord(id(10), 13, 14, OWNER, TARGETS, 1, sealed, new RecordAges(17, 18));
-    assertGolden(
-        new RewriteCommitted(PARTITION, output, List.of(id(11), id(12))),
-        ("0921" + PARTITION_HEX)
-            + (longs(10) + "0000000d" + longs(14) + OWNER_HEX + TARGETS_HEX + "0001")
-            + ("03" + longs(15, 16) + TARGETS_HEX + "00" + longs(17, 18))
-            + ("00000002" + longs(11, 12)));
-    assertGolden(
-        new CleanOffsetAdvanced(
-            PARTITION, new CompactionState(13, 14, 1, List.of(new Mark(14, 15)), REWRITE, PASS)),
-        "0922"
-            + PARTITION_HEX
-            + longs(13, 14, 1)
-            + "01"
-            + longs(14, 15)
-            + "01"
-            + REWRITE_HEX
-            + PASS_HEX);
   }
 
   @Test

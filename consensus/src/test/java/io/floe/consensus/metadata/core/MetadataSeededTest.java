@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// Long histories of drawn commands: every step keeps the invariants, every event and every state
+/// Long histories of drawn commands: every step keeps the invariants, every command and every state
 /// survives its stored form. Rerun one by its seed, which every failure names.
 class MetadataSeededTest {
   private static final int SEEDS = 26;
@@ -32,7 +32,7 @@ class MetadataSeededTest {
   }
 
   @Test
-  void everyStepKeepsTheInvariantsAndEveryEventSurvivesItsStoredForm() {
+  void everyStepKeepsTheInvariantsAndEveryCommandSurvivesItsStoredForm() {
     TreeSet<String> eventKinds = new TreeSet<>();
     TreeSet<Refusal.Reason> refusals = new TreeSet<>();
     for (long seed = 0; seed < SEEDS; seed++) {
@@ -63,7 +63,6 @@ class MetadataSeededTest {
   private static void run(long seed, Set<String> eventKinds, Set<Refusal.Reason> refusals) {
     RandomMetadata commands = new RandomMetadata(seed);
     MetadataState state = MetadataState.EMPTY;
-    MetadataState replayed = MetadataState.EMPTY;
     List<MetadataCommand> first =
         List.of(
             new MetadataCommand.FoundCluster("c"),
@@ -97,15 +96,11 @@ class MetadataSeededTest {
               earlier = next;
             }
             state = next;
-            MetadataEvent decoded = MetadataCodec.decode(MetadataCodec.encode(event));
-            assertThat(decoded).isEqualTo(event);
-            replayed = MetadataMachine.apply(replayed, decoded);
           }
         }
       }
     }
     MetadataInvariants.checkState(state);
-    assertThat(stored(replayed)).isEqualTo(stored(state));
     MetadataSnapshot.Assembler assembler = new MetadataSnapshot.Assembler();
     MetadataSnapshot.write(state, assembler::add);
     MetadataState restored = assembler.done();
@@ -116,20 +111,24 @@ class MetadataSeededTest {
   }
 
   @Test
-  void damagedBytesAreRefusedAndNeverFatal() {
+  void damagedSnapshotsAreRefusedAndNeverFatal() {
     long seed = 99;
     Random random = new Random(seed);
     MetadataFixture cluster = MetadataFixture.ofNodes(3);
     TreeMap<String, String> configs = new TreeMap<>();
     configs.put("segment.ms", "5000");
     cluster.createTopic(1, "t", 3, 3, configs);
-    byte[] good = MetadataCodec.encode(cluster.events.getLast());
+    List<byte[]> chunks = new ArrayList<>();
+    MetadataSnapshot.write(cluster.state, chunks::add);
+    byte[] good = chunks.getFirst();
     int refused = 0;
     for (int i = 0; i < 20_000; i++) {
       byte[] bad = Arrays.copyOf(good, random.nextInt(good.length) + 1);
       bad[random.nextInt(bad.length)] = (byte) random.nextInt(256);
       try {
-        MetadataCodec.decode(bad);
+        MetadataSnapshot.Assembler assembler = new MetadataSnapshot.Assembler();
+        assembler.add(bad);
+        assembler.done();
       } catch (MalformedBytes expected) {
         refused++;
       }

@@ -403,9 +403,9 @@ class ReplicationCommandsTest {
     for (int i = 0; i < 1_000; i++) {
       items.add(begin(i, i + 1, 0));
     }
-    List<MetadataEvent> events = cluster.accept(new BeginSeals(new NodeId(1), items));
-    assertThat(events).hasSize(1);
-    assertThat(MetadataCodec.encode(events.getFirst()).length).isLessThan(64 << 10);
+    BeginSeals command = new BeginSeals(new NodeId(1), items);
+    assertThat(cluster.accept(command)).hasSize(1);
+    assertThat(CommandCodec.encode(command).length).isLessThan(64 << 10);
     assertThat(cluster.topic("t").partitions())
         .allMatch(partition -> partition.last().state() instanceof SegmentState.Sealing);
   }

@@ -3,7 +3,6 @@ package io.floe.simulation.mirror;
 import io.floe.consensus.BrokenInvariant;
 import io.floe.consensus.metadata.core.CommandCodec;
 import io.floe.consensus.metadata.core.Decision;
-import io.floe.consensus.metadata.core.MetadataCodec;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataMachine;
@@ -87,7 +86,7 @@ final class World {
       return false;
     }
     for (MetadataEvent event : events) {
-      state = MetadataMachine.apply(state, MetadataCodec.decode(MetadataCodec.encode(event)));
+      state = MetadataMachine.apply(state, event);
     }
     return true;
   }

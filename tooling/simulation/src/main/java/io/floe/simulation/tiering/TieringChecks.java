@@ -1,7 +1,6 @@
 package io.floe.simulation.tiering;
 
 import io.floe.consensus.BrokenInvariant;
-import io.floe.consensus.metadata.core.MetadataCodec;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.metadata.core.MetadataInvariants;
 import io.floe.consensus.metadata.core.TieringEvent;
@@ -124,10 +123,6 @@ final class TieringChecks implements OneNodeMetadata.Observer {
       reachOfMetadata = requirePresent(reach(after));
     }
     for (MetadataEvent event : events) {
-      check(
-          MetadataCodec.decode(MetadataCodec.encode(event)).equals(event),
-          "events are stored whole",
-          event);
       switch (event) {
         case TieringEvent.RemoteSet _ -> world.count(TieringCase.UPLOAD);
         case TieringEvent.Evicted evicted -> evicted(after, evicted);
