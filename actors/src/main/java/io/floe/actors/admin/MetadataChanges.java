@@ -33,6 +33,7 @@ import io.floe.model.metadata.ReservedTopic;
 import io.floe.model.metadata.TableConfigs;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigNames;
+import io.floe.model.metadata.TopicConfigRules;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
@@ -40,6 +41,7 @@ import io.floe.model.mirror.MirrorChange;
 import io.floe.model.mirror.MirrorTopic;
 import io.floe.model.table.TableChange;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -59,13 +61,6 @@ final class MetadataChanges implements TableMetadataLog {
 
   private static final String NO_STORE =
       "remote.storage.enable=true needs tiered storage, but " + TieringAdmin.NOT_CONFIGURED;
-
-  private static final Map<FeatureLevel, List<TopicConfig>> ADDED_SETTINGS =
-      Map.of(
-          FeatureLevel.SHARE_GROUPS,
-          TopicConfigs.SINCE_SHARE_GROUPS,
-          FeatureLevel.RELEASE_0_4,
-          TableConfigs.ALL);
 
   private final NodeView node;
   private final MetadataQuorum quorum;
@@ -258,7 +253,7 @@ final class MetadataChanges implements TableMetadataLog {
         if (value == null) {
           continue; // AlterConfigs deletes every name that this release knows.
         }
-        problem = level.problem(FeatureLevel.RELEASE_0_4, name);
+        problem = level.problem(BrokerSettingRules.levelOfName(name), name);
       }
       if (problem == null && value != null) {
         problem = BrokerSettingRules.valueProblem(level, name, value);
@@ -340,13 +335,9 @@ final class MetadataChanges implements TableMetadataLog {
           refusal.reason(),
           String.valueOf(state.featureLevel().problem(FeatureLevel.TIERING, tiering)));
     }
-    for (var added : ADDED_SETTINGS.entrySet()) {
-      for (TopicConfig config : added.getValue()) {
-        String needs = state.featureLevel().problem(added.getKey(), config.name());
-        if (needs != null && refusal.message().startsWith("topic config " + config.name() + " ")) {
-          return new Refusal(refusal.reason(), needs);
-        }
-      }
+    String needsLevel = settingLevelProblem(state.featureLevel(), command, refusal);
+    if (needsLevel != null) {
+      return new Refusal(refusal.reason(), needsLevel);
     }
     String tooEarly =
         state.featureLevel().problem(FeatureLevel.TOPIC_SETTINGS, refusal.message() + "; that");
@@ -362,6 +353,35 @@ final class MetadataChanges implements TableMetadataLog {
     return MetadataMachine.decide(raised, command) instanceof Decision.Refused still
         ? still.refusal()
         : new Refusal(refusal.reason(), tooEarly);
+  }
+
+  /// Names the level that a setting needs, if the command was refused because the cluster's level
+  /// lacks that setting; otherwise null. [FeatureLevel#TOPIC_SETTINGS] also changed the valid
+  /// values, so [#explained] covers that level by deciding the command again.
+  private static @Nullable String settingLevelProblem(
+      FeatureLevel level, MetadataCommand command, Refusal refusal) {
+    TopicConfigRules rules = TopicConfigRules.at(level);
+    for (String name : topicSettingNames(command)) {
+      // A name with text after a space, as from "floe.table =append", gets the same answer.
+      TopicConfig config = TopicConfigRules.highest().named(name.split(" ", 2)[0]);
+      if (config != null
+          && !FeatureLevel.TOPIC_SETTINGS.isAtLeast(config.level())
+          && refusal.message().equals(rules.problem(name, ""))) {
+        return level.problem(config.level(), config.name());
+      }
+    }
+    return null;
+  }
+
+  private static Collection<String> topicSettingNames(MetadataCommand command) {
+    return switch (command) {
+      case MetadataCommand.CreateTopic create -> create.configs().keySet();
+      case MetadataCommand.AlterTopicConfigs alter ->
+          alter.changes().stream().map(MetadataCommand.ConfigChange::name).toList();
+      case MirrorCommand(MirrorChange.AddTopic add, _) -> add.configs().keySet();
+      case MirrorCommand(MirrorChange.Configure configure, _) -> configure.configs().keySet();
+      default -> List.of();
+    };
   }
 
   CompletionStage<CommandResult> submit(MetadataCommand command) {

@@ -16,6 +16,8 @@ public final class BrokerSettingRules {
   public static final List<TopicConfig> PER_NODE =
       List.of(ReplicationThrottle.FOLLOWER.rate(), ReplicationThrottle.LEADER.rate());
 
+  private static final FeatureLevel HIGHEST_OF_RELEASE_0_3 = FeatureLevel.MIRRORS;
+
   private static final List<TopicConfig> KEEPING_TIMES =
       List.of(
           TopicConfigs.RETENTION_MS,
@@ -65,7 +67,18 @@ public final class BrokerSettingRules {
   /// Whether nodes of a cluster at this level may not know the name. They would refuse even to
   /// delete it, so the others must refuse that too.
   public static boolean isTooNew(FeatureLevel level, String name) {
-    return !level.isAtLeast(FeatureLevel.RELEASE_0_4) && TableConfigs.contains(name);
+    return !level.isAtLeast(levelOfName(name));
+  }
+
+  /// The level below which a name [is too new][#isTooNew].
+  ///
+  /// Release 0.3.0, the first with broker settings, knows the names of all its levels at each of
+  /// them. Below such a setting's level it refuses only the values, in [#valueProblem].
+  public static FeatureLevel levelOfName(String name) {
+    TopicConfig config = definition(name);
+    return config == null || HIGHEST_OF_RELEASE_0_3.isAtLeast(config.level())
+        ? FeatureLevel.INITIAL
+        : config.level();
   }
 
   private static String unknown(String name) {

@@ -2,6 +2,8 @@ package io.floe.model.metadata;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -11,21 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// Kafka parses them. A value is refused if accepting it would promise something that Floe does not
 /// do.
 final class CurrentTopicConfigRules extends TopicConfigRules {
-  static final TopicConfigRules INSTANCE = new CurrentTopicConfigRules(FeatureLevel.TOPIC_SETTINGS);
-
-  /// From [FeatureLevel#COMPACTION] on.
-  static final TopicConfigRules WITH_COMPACTION =
-      new CurrentTopicConfigRules(FeatureLevel.COMPACTION);
-
-  /// From [FeatureLevel#TIERING] on.
-  static final TopicConfigRules WITH_TIERING = new CurrentTopicConfigRules(FeatureLevel.TIERING);
-
-  /// From [FeatureLevel#SHARE_GROUPS] on.
-  static final TopicConfigRules WITH_SHARE_GROUPS =
-      new CurrentTopicConfigRules(FeatureLevel.SHARE_GROUPS);
-
-  /// From [FeatureLevel#RELEASE_0_4] on.
-  static final TopicConfigRules WITH_TABLES = new CurrentTopicConfigRules(FeatureLevel.RELEASE_0_4);
+  private static final Map<FeatureLevel, TopicConfigRules> BY_LEVEL =
+      Stream.of(FeatureLevel.values())
+          .filter(level -> level.isAtLeast(FeatureLevel.TOPIC_SETTINGS))
+          .collect(Collectors.toUnmodifiableMap(level -> level, CurrentTopicConfigRules::new));
 
   static final List<TopicConfig> REMOVED_IN_KAFKA_4 =
       List.of(
@@ -45,19 +36,17 @@ final class CurrentTopicConfigRules extends TopicConfigRules {
 
   private CurrentTopicConfigRules(FeatureLevel level) {
     super(
-        Stream.of(
-                TopicConfigs.ALL,
-                IgnoredTopicConfigs.ALL,
-                level.isAtLeast(FeatureLevel.SHARE_GROUPS)
-                    ? TopicConfigs.SINCE_SHARE_GROUPS
-                    : List.<TopicConfig>of(),
-                level.isAtLeast(FeatureLevel.RELEASE_0_4)
-                    ? TableConfigs.ALL
-                    : List.<TopicConfig>of())
+        Stream.of(TopicConfigs.ALL, IgnoredTopicConfigs.ALL, TableConfigs.ALL)
             .flatMap(List::stream)
+            .filter(config -> level.isAtLeast(config.level()))
             .toList());
     checksCompactionLags = level.isAtLeast(FeatureLevel.COMPACTION);
     hasTiering = level.isAtLeast(FeatureLevel.TIERING);
+  }
+
+  /// The rules of a level from [FeatureLevel#TOPIC_SETTINGS] on.
+  static TopicConfigRules of(FeatureLevel level) {
+    return Objects.requireNonNull(BY_LEVEL.get(level));
   }
 
   @Override

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Source: `docs/internals/feature-levels.md`.
 public enum FeatureLevel {
-  /// Release f4bb073f.
+  /// Release 0.1.0.
   INITIAL(1),
 
   TOPIC_SETTINGS(
@@ -65,7 +65,8 @@ public enum FeatureLevel {
       "The metadata log and its snapshots use format version 13.",
       "Mirrors can copy the topics of another cluster."),
 
-  /// Every format and rule that release 0.4.0 adds.
+  /// Every format and rule that release 0.4.0 adds. It is released, so a further change needs level
+  /// 12.
   RELEASE_0_4(
       11,
       "The metadata log and its snapshots use format version 14.",

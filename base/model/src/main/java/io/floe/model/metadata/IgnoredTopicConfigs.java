@@ -1,5 +1,8 @@
 package io.floe.model.metadata;
 
+import static io.floe.model.metadata.FeatureLevel.INITIAL;
+import static io.floe.model.metadata.FeatureLevel.SHARE_GROUPS;
+import static io.floe.model.metadata.FeatureLevel.TOPIC_SETTINGS;
 import static io.floe.model.metadata.TopicConfig.ValueType.INT;
 import static io.floe.model.metadata.TopicConfig.ValueType.LONG;
 import static io.floe.model.metadata.TopicConfig.ValueType.STRING;
@@ -18,45 +21,56 @@ final class IgnoredTopicConfigs {
 
   private static final String UPLOADS = "a segment is uploaded as soon as it is sealed.";
 
-  static final TopicConfig REMOTE_COPY_LAG_BYTES =
-      atLeast("remote.copy.lag.bytes", LONG, -1, -1, UPLOADS);
-
-  static final TopicConfig REMOTE_COPY_LAG_MS = atLeast("remote.copy.lag.ms", LONG, 0, -1, UPLOADS);
-
   static final TopicConfig MESSAGE_DOWNCONVERSION_ENABLE =
-      TopicConfig.flag("message.downconversion.enable", true, NO_EFFECT + FORMAT);
+      TopicConfig.flag("message.downconversion.enable", TOPIC_SETTINGS, true, NO_EFFECT + FORMAT);
   static final TopicConfig MESSAGE_FORMAT_VERSION =
-      text("message.format.version", STRING, "3.0-IV1", FORMAT);
+      text("message.format.version", TOPIC_SETTINGS, STRING, "3.0-IV1", FORMAT);
 
   static final List<TopicConfig> ALL =
       List.of(
           atLeast(
-              "file.delete.delay.ms", LONG, 60_000, 0, "the node decides when to remove files."),
-          atLeast("flush.messages", LONG, Long.MAX_VALUE, 1, SYNCS),
-          atLeast("flush.ms", LONG, Long.MAX_VALUE, 0, SYNCS),
-          atLeast("index.interval.bytes", INT, 4_096, 0, INDEX),
+              "file.delete.delay.ms",
+              TOPIC_SETTINGS,
+              LONG,
+              60_000,
+              0,
+              "the node decides when to remove files."),
+          atLeast("flush.messages", INITIAL, LONG, Long.MAX_VALUE, 1, SYNCS),
+          atLeast("flush.ms", INITIAL, LONG, Long.MAX_VALUE, 0, SYNCS),
+          atLeast("index.interval.bytes", TOPIC_SETTINGS, INT, 4_096, 0, INDEX),
           MESSAGE_DOWNCONVERSION_ENABLE,
           MESSAGE_FORMAT_VERSION,
-          TopicConfig.flag("preallocate", false, NO_EFFECT + "the node allocates space as needed."),
-          atLeast("segment.index.bytes", INT, 10 << 20, 4, INDEX),
-          atLeast("segment.jitter.ms", LONG, 0, 0, "segments roll at segment.ms without jitter."));
+          TopicConfig.flag(
+              "preallocate",
+              TOPIC_SETTINGS,
+              false,
+              NO_EFFECT + "the node allocates space as needed."),
+          atLeast("remote.copy.lag.bytes", SHARE_GROUPS, LONG, -1, -1, UPLOADS),
+          atLeast("remote.copy.lag.ms", SHARE_GROUPS, LONG, 0, -1, UPLOADS),
+          atLeast("segment.index.bytes", TOPIC_SETTINGS, INT, 10 << 20, 4, INDEX),
+          atLeast(
+              "segment.jitter.ms",
+              TOPIC_SETTINGS,
+              LONG,
+              0,
+              0,
+              "segments roll at segment.ms without jitter."));
 
   private IgnoredTopicConfigs() {}
 
   static boolean contains(String name) {
-    return name.equals(REMOTE_COPY_LAG_BYTES.name())
-        || name.equals(REMOTE_COPY_LAG_MS.name())
-        || ALL.stream().anyMatch(ignored -> ignored.name().equals(name));
+    return ALL.stream().anyMatch(ignored -> ignored.name().equals(name));
   }
 
   private static TopicConfig atLeast(
-      String name, ValueType type, long defaultValue, long min, String reason) {
+      String name, FeatureLevel level, ValueType type, long defaultValue, long min, String reason) {
     long max = type == INT ? Integer.MAX_VALUE : Long.MAX_VALUE;
-    return TopicConfig.number(name, type, defaultValue, min, max, NO_EFFECT + reason);
+    return TopicConfig.number(name, level, type, defaultValue, min, max, NO_EFFECT + reason);
   }
 
   /// A setting whose values [CurrentTopicConfigRules] checks.
-  private static TopicConfig text(String name, ValueType type, String defaultValue, String reason) {
-    return TopicConfig.word(name, type, defaultValue, List.of(), NO_EFFECT + reason);
+  private static TopicConfig text(
+      String name, FeatureLevel level, ValueType type, String defaultValue, String reason) {
+    return TopicConfig.word(name, level, type, defaultValue, List.of(), NO_EFFECT + reason);
   }
 }

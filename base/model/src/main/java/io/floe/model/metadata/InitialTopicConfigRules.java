@@ -69,12 +69,13 @@ final class InitialTopicConfigRules extends TopicConfigRules {
     return config(name, type, 0, 0, List.of(allowed));
   }
 
-  /// The default and the description are the same at every level.
+  /// The level, the default and the description are the same at every level.
   private static TopicConfig config(
       String name, ValueType type, long min, long max, List<String> allowed) {
-    TopicConfig current = Objects.requireNonNull(CurrentTopicConfigRules.INSTANCE.named(name));
+    TopicConfig current =
+        Objects.requireNonNull(CurrentTopicConfigRules.of(FeatureLevel.TOPIC_SETTINGS).named(name));
     return new TopicConfig(
-        name, type, current.defaultValue(), min, max, allowed, current.describe());
+        name, current.level(), type, current.defaultValue(), min, max, allowed, current.describe());
   }
 
   @Override

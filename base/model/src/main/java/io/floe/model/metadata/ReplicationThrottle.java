@@ -27,6 +27,7 @@ public enum ReplicationThrottle {
     replicas =
         TopicConfig.word(
             prefix + "replicas",
+            FeatureLevel.TOPIC_SETTINGS,
             TopicConfig.ValueType.LIST,
             "",
             List.of(),
@@ -35,6 +36,7 @@ public enum ReplicationThrottle {
     rate =
         TopicConfig.number(
             prefix + "rate",
+            FeatureLevel.CLUSTER_SETTINGS,
             TopicConfig.ValueType.LONG,
             UNLIMITED,
             0,

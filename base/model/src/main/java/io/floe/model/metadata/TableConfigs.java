@@ -1,5 +1,7 @@
 package io.floe.model.metadata;
 
+import static io.floe.model.metadata.FeatureLevel.RELEASE_0_4;
+
 import io.floe.model.metadata.TopicConfig.ValueType;
 import io.floe.model.table.TableMode;
 import java.util.Arrays;
@@ -14,6 +16,7 @@ public final class TableConfigs {
   public static final TopicConfig TABLE =
       TopicConfig.word(
           "floe.table",
+          RELEASE_0_4,
           ValueType.STRING,
           OFF,
           List.of(OFF, "append", "upsert", "debezium"),
@@ -23,6 +26,7 @@ public final class TableConfigs {
   public static final TopicConfig INTERVAL_MS =
       TopicConfig.number(
           "floe.table.interval.ms",
+          RELEASE_0_4,
           ValueType.LONG,
           60_000,
           1_000,
@@ -31,6 +35,7 @@ public final class TableConfigs {
   public static final TopicConfig RETENTION_MS =
       TopicConfig.number(
           "floe.table.retention.ms",
+          RELEASE_0_4,
           ValueType.LONG,
           -1,
           -1,
@@ -39,6 +44,7 @@ public final class TableConfigs {
   public static final TopicConfig CATALOG =
       TopicConfig.word(
           "floe.table.catalog",
+          RELEASE_0_4,
           ValueType.STRING,
           "",
           List.of(),
@@ -47,6 +53,7 @@ public final class TableConfigs {
   public static final TopicConfig SCHEMA_VALIDATION =
       TopicConfig.word(
           "floe.schema.validation",
+          RELEASE_0_4,
           ValueType.STRING,
           OFF,
           List.of(OFF, "id", "full"),
@@ -55,12 +62,12 @@ public final class TableConfigs {
   public static final TopicConfig SCHEMA_SUBJECTS =
       TopicConfig.word(
           "floe.schema.subjects",
+          RELEASE_0_4,
           ValueType.LIST,
           "",
           List.of(),
           "The subjects of the topic's values. Empty selects TOPIC-value.");
 
-  /// The settings that [FeatureLevel#RELEASE_0_4] adds.
   public static final List<TopicConfig> ALL =
       List.of(TABLE, INTERVAL_MS, RETENTION_MS, CATALOG, SCHEMA_VALIDATION, SCHEMA_SUBJECTS);
 

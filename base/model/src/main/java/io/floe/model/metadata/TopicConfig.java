@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// too.
 ///
 /// @param name as Kafka names it
+/// @param level the lowest feature level at which a cluster accepts the setting. A new setting
+///   takes the unreleased level, because nodes of a release refuse a name that they do not know.
 /// @param defaultValue the built-in default
 /// @param min smallest allowed number, of numbers only
 /// @param max largest allowed number, of numbers only
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param describe what it means in Floe
 public record TopicConfig(
     String name,
+    FeatureLevel level,
     ValueType type,
     String defaultValue,
     long min,
@@ -37,18 +40,31 @@ public record TopicConfig(
   }
 
   static TopicConfig number(
-      String name, ValueType type, long defaultValue, long min, long max, String describe) {
-    return new TopicConfig(name, type, Long.toString(defaultValue), min, max, List.of(), describe);
+      String name,
+      FeatureLevel level,
+      ValueType type,
+      long defaultValue,
+      long min,
+      long max,
+      String describe) {
+    return new TopicConfig(
+        name, level, type, Long.toString(defaultValue), min, max, List.of(), describe);
   }
 
   static TopicConfig word(
-      String name, ValueType type, String defaultValue, List<String> allowed, String describe) {
-    return new TopicConfig(name, type, defaultValue, 0, 0, allowed, describe);
+      String name,
+      FeatureLevel level,
+      ValueType type,
+      String defaultValue,
+      List<String> allowed,
+      String describe) {
+    return new TopicConfig(name, level, type, defaultValue, 0, 0, allowed, describe);
   }
 
-  static TopicConfig flag(String name, boolean defaultValue, String describe) {
+  static TopicConfig flag(String name, FeatureLevel level, boolean defaultValue, String describe) {
     return word(
         name,
+        level,
         ValueType.BOOLEAN,
         Boolean.toString(defaultValue),
         List.of("true", "false"),

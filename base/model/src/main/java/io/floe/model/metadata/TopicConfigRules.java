@@ -26,20 +26,8 @@ public abstract sealed class TopicConfigRules
   }
 
   public static TopicConfigRules at(FeatureLevel level) {
-    if (level.isAtLeast(FeatureLevel.RELEASE_0_4)) {
-      return CurrentTopicConfigRules.WITH_TABLES;
-    }
-    if (level.isAtLeast(FeatureLevel.SHARE_GROUPS)) {
-      return CurrentTopicConfigRules.WITH_SHARE_GROUPS;
-    }
-    if (level.isAtLeast(FeatureLevel.TIERING)) {
-      return CurrentTopicConfigRules.WITH_TIERING;
-    }
-    if (level.isAtLeast(FeatureLevel.COMPACTION)) {
-      return CurrentTopicConfigRules.WITH_COMPACTION;
-    }
     return level.isAtLeast(FeatureLevel.TOPIC_SETTINGS)
-        ? CurrentTopicConfigRules.INSTANCE
+        ? CurrentTopicConfigRules.of(level)
         : InitialTopicConfigRules.INSTANCE;
   }
 

@@ -1,5 +1,9 @@
 package io.floe.model.metadata;
 
+import static io.floe.model.metadata.FeatureLevel.INITIAL;
+import static io.floe.model.metadata.FeatureLevel.SHARE_GROUPS;
+import static io.floe.model.metadata.FeatureLevel.TOPIC_SETTINGS;
+
 import io.floe.model.metadata.TopicConfig.ValueType;
 import java.util.List;
 
@@ -34,6 +38,7 @@ public final class TopicConfigs {
   public static final TopicConfig CLEANUP_POLICY =
       TopicConfig.word(
           "cleanup.policy",
+          INITIAL,
           ValueType.LIST,
           "delete",
           List.of("delete", "compact"),
@@ -43,6 +48,7 @@ public final class TopicConfigs {
   public static final TopicConfig COMPRESSION_GZIP_LEVEL =
       TopicConfig.number(
           "compression.gzip.level",
+          TOPIC_SETTINGS,
           ValueType.INT,
           -1,
           -1,
@@ -52,6 +58,7 @@ public final class TopicConfigs {
   public static final TopicConfig COMPRESSION_LZ4_LEVEL =
       TopicConfig.number(
           "compression.lz4.level",
+          TOPIC_SETTINGS,
           ValueType.INT,
           9,
           1,
@@ -61,6 +68,7 @@ public final class TopicConfigs {
   public static final TopicConfig COMPRESSION_TYPE =
       TopicConfig.word(
           "compression.type",
+          INITIAL,
           ValueType.STRING,
           PRODUCER,
           List.of(PRODUCER, "uncompressed", "gzip", "snappy", "lz4", "zstd"),
@@ -69,6 +77,7 @@ public final class TopicConfigs {
   public static final TopicConfig COMPRESSION_ZSTD_LEVEL =
       TopicConfig.number(
           "compression.zstd.level",
+          TOPIC_SETTINGS,
           ValueType.INT,
           3,
           -131_072,
@@ -77,6 +86,7 @@ public final class TopicConfigs {
   public static final TopicConfig DELETE_RETENTION_MS =
       TopicConfig.number(
           "delete.retention.ms",
+          INITIAL,
           ValueType.LONG,
           86_400_000,
           0,
@@ -86,6 +96,7 @@ public final class TopicConfigs {
   public static final TopicConfig FLOE_DURABILITY =
       TopicConfig.word(
           "floe.durability",
+          INITIAL,
           ValueType.STRING,
           "synced",
           List.of("synced", WRITTEN),
@@ -96,6 +107,7 @@ public final class TopicConfigs {
   public static final TopicConfig FLOE_SEGMENT_RECORDS =
       TopicConfig.number(
           "floe.segment.records",
+          INITIAL,
           ValueType.LONG,
           Long.MAX_VALUE,
           1,
@@ -105,6 +117,7 @@ public final class TopicConfigs {
   public static final TopicConfig FLOE_WRITER_ROTATION =
       TopicConfig.word(
           "floe.writer.rotation",
+          INITIAL,
           ValueType.STRING,
           "none",
           List.of("none", AT_EACH_ROLL),
@@ -113,6 +126,7 @@ public final class TopicConfigs {
   public static final TopicConfig MAX_COMPACTION_LAG_MS =
       TopicConfig.number(
           "max.compaction.lag.ms",
+          INITIAL,
           ValueType.LONG,
           Long.MAX_VALUE,
           1,
@@ -122,6 +136,7 @@ public final class TopicConfigs {
   public static final TopicConfig MAX_DECOMPRESSED_MESSAGE_BYTES =
       TopicConfig.number(
           "max.decompressed.message.bytes",
+          TOPIC_SETTINGS,
           ValueType.INT,
           Integer.MAX_VALUE - 8,
           1,
@@ -131,6 +146,7 @@ public final class TopicConfigs {
   public static final TopicConfig MAX_MESSAGE_BYTES =
       TopicConfig.number(
           "max.message.bytes",
+          INITIAL,
           ValueType.INT,
           1_048_588,
           0,
@@ -140,21 +156,25 @@ public final class TopicConfigs {
   public static final TopicConfig MESSAGE_TIMESTAMP_AFTER_MAX_MS =
       timestampLimit(
           "message.timestamp.after.max.ms",
+          TOPIC_SETTINGS,
           "Milliseconds by which a record's timestamp may be ahead of the node's clock. Unlike"
               + " Kafka 4, Floe has no limit by default.");
   public static final TopicConfig MESSAGE_TIMESTAMP_BEFORE_MAX_MS =
       timestampLimit(
           "message.timestamp.before.max.ms",
+          TOPIC_SETTINGS,
           "Milliseconds by which a record's timestamp may be behind the node's clock.");
   public static final TopicConfig MESSAGE_TIMESTAMP_DIFFERENCE_MAX_MS =
       timestampLimit(
           "message.timestamp.difference.max.ms",
+          TOPIC_SETTINGS,
           "Milliseconds by which a record's timestamp may differ from the node's clock, as in Kafka"
               + " 3. It applies where message.timestamp.before.max.ms or"
               + " message.timestamp.after.max.ms is at its default.");
   public static final TopicConfig MESSAGE_TIMESTAMP_TYPE =
       TopicConfig.word(
           "message.timestamp.type",
+          INITIAL,
           ValueType.STRING,
           "CreateTime",
           List.of("CreateTime", LOG_APPEND_TIME),
@@ -163,6 +183,7 @@ public final class TopicConfigs {
   public static final TopicConfig MIN_CLEANABLE_DIRTY_RATIO =
       new TopicConfig(
           "min.cleanable.dirty.ratio",
+          INITIAL,
           ValueType.DOUBLE,
           "0.5",
           0,
@@ -173,6 +194,7 @@ public final class TopicConfigs {
   public static final TopicConfig MIN_COMPACTION_LAG_MS =
       TopicConfig.number(
           "min.compaction.lag.ms",
+          INITIAL,
           ValueType.LONG,
           0,
           0,
@@ -182,6 +204,7 @@ public final class TopicConfigs {
   public static final TopicConfig MIN_INSYNC_REPLICAS =
       TopicConfig.number(
           "min.insync.replicas",
+          INITIAL,
           ValueType.INT,
           1,
           1,
@@ -193,6 +216,7 @@ public final class TopicConfigs {
   public static final TopicConfig RETENTION_BYTES =
       TopicConfig.number(
           "retention.bytes",
+          INITIAL,
           ValueType.LONG,
           -1,
           Long.MIN_VALUE,
@@ -202,6 +226,7 @@ public final class TopicConfigs {
   public static final TopicConfig RETENTION_MS =
       TopicConfig.number(
           "retention.ms",
+          INITIAL,
           ValueType.LONG,
           604_800_000,
           -1,
@@ -211,6 +236,7 @@ public final class TopicConfigs {
   public static final TopicConfig SEGMENT_BYTES =
       TopicConfig.number(
           "segment.bytes",
+          INITIAL,
           ValueType.INT,
           128 << 20,
           1 << 10,
@@ -221,6 +247,7 @@ public final class TopicConfigs {
   public static final TopicConfig SEGMENT_MS =
       TopicConfig.number(
           "segment.ms",
+          INITIAL,
           ValueType.LONG,
           604_800_000,
           1,
@@ -231,6 +258,7 @@ public final class TopicConfigs {
   public static final TopicConfig LOCAL_RETENTION_BYTES =
       TopicConfig.number(
           "local.retention.bytes",
+          TOPIC_SETTINGS,
           ValueType.LONG,
           SAME_AS_RETENTION,
           SAME_AS_RETENTION,
@@ -240,6 +268,7 @@ public final class TopicConfigs {
   public static final TopicConfig LOCAL_RETENTION_MS =
       TopicConfig.number(
           "local.retention.ms",
+          TOPIC_SETTINGS,
           ValueType.LONG,
           SAME_AS_RETENTION,
           SAME_AS_RETENTION,
@@ -249,18 +278,21 @@ public final class TopicConfigs {
   public static final TopicConfig REMOTE_LOG_COPY_DISABLE =
       TopicConfig.flag(
           "remote.log.copy.disable",
+          TOPIC_SETTINGS,
           false,
           "Stops the uploads of a tiered topic. What is in the object store stays readable.");
 
   public static final TopicConfig REMOTE_LOG_DELETE_ON_DISABLE =
       TopicConfig.flag(
           "remote.log.delete.on.disable",
+          TOPIC_SETTINGS,
           false,
           "Allows remote.storage.enable to be set back to false, which deletes the evicted records.");
 
   public static final TopicConfig REMOTE_STORAGE_ENABLE =
       TopicConfig.flag(
           "remote.storage.enable",
+          TOPIC_SETTINGS,
           false,
           "Uploads sealed segments to the object store at floe.tiering.url, and includes the records in restore points. Needs feature level 7.");
 
@@ -268,21 +300,16 @@ public final class TopicConfigs {
   public static final TopicConfig UNCLEAN_LEADER_ELECTION_ENABLE =
       TopicConfig.flag(
           "unclean.leader.election.enable",
+          INITIAL,
           false,
           "Only false: Floe never gives up acknowledged records by itself.");
 
   public static final TopicConfig DEAD_LETTER_ENABLE =
       TopicConfig.flag(
           "errors.deadletterqueue.group.enable",
+          SHARE_GROUPS,
           false,
           "Lets share groups write their dead letters to this topic. Needs feature level 8.");
-
-  /// The settings that [FeatureLevel#SHARE_GROUPS] adds.
-  public static final List<TopicConfig> SINCE_SHARE_GROUPS =
-      List.of(
-          DEAD_LETTER_ENABLE,
-          IgnoredTopicConfigs.REMOTE_COPY_LAG_BYTES,
-          IgnoredTopicConfigs.REMOTE_COPY_LAG_MS);
 
   static final List<TopicConfig> ALL =
       List.of(
@@ -291,6 +318,7 @@ public final class TopicConfigs {
           COMPRESSION_LZ4_LEVEL,
           COMPRESSION_TYPE,
           COMPRESSION_ZSTD_LEVEL,
+          DEAD_LETTER_ENABLE,
           DELETE_RETENTION_MS,
           FLOE_DURABILITY,
           FLOE_SEGMENT_RECORDS,
@@ -326,9 +354,10 @@ public final class TopicConfigs {
     return limit < 0 ? Long.MAX_VALUE : limit;
   }
 
-  private static TopicConfig timestampLimit(String name, String describe) {
+  private static TopicConfig timestampLimit(String name, FeatureLevel level, String describe) {
     return TopicConfig.number(
         name,
+        level,
         ValueType.LONG,
         Long.MAX_VALUE,
         0,
