@@ -122,8 +122,8 @@ public final class NodeStartup {
   /// stop.
   private boolean hasDeclared;
 
-  /// Whether some defaults wait for a higher feature level, which makes the node declare again.
-  private boolean hasPostponed;
+  /// How many defaults wait for a higher feature level. The node declares again when fewer do.
+  private int postponedDefaults;
 
   /// What a serving node has proposed and not yet seen answered.
   private @Nullable MetadataCommand proposedLate;
@@ -215,9 +215,10 @@ public final class NodeStartup {
   /// The declaration of the topic defaults if it is due, or null.
   private @Nullable MetadataCommand declaration(NodeRecord self) {
     TreeMap<String, String> known = new TreeMap<>(topicDefaults);
-    boolean postpones = known.keySet().removeIf(this::isTooNew);
-    hasDeclared &= postpones || !hasPostponed;
-    hasPostponed = postpones;
+    known.keySet().removeIf(this::isTooNew);
+    int postponed = topicDefaults.size() - known.size();
+    hasDeclared &= postponed >= postponedDefaults;
+    postponedDefaults = postponed;
     if (hasDeclared || !metadata.featureLevel().isAtLeast(DEFAULTS_LEVEL)) {
       return null;
     }
@@ -242,7 +243,9 @@ public final class NodeStartup {
       if (isTooNew(name)) {
         effects.report(
             String.valueOf(
-                metadata.featureLevel().problem(FeatureLevel.RELEASE_0_4, "the default " + name)));
+                metadata
+                    .featureLevel()
+                    .problem(BrokerSettingRules.levelOfName(name), "the default " + name)));
       }
     }
     MetadataCommand declaration = declaration(self);

@@ -19,6 +19,9 @@ import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.TopicConfig;
+import io.floe.model.metadata.TopicConfigRules;
+import io.floe.model.metadata.TopicDefaultNames;
 import io.floe.model.metadata.WriterId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -353,5 +356,27 @@ class NodeStartupTest implements NodeStartup.Effects {
     commit(MetadataCommand.RaiseFeatureLevel.supportedByAll(state, FeatureLevel.HIGHEST));
     answerAll();
     assertThat(state.topicDefaults()).containsEntry("floe.schema.validation", "id");
+  }
+
+  @Test
+  void declaresEachDefaultAsSoonAsTheClusterHasItsLevel() {
+    TreeMap<String, String> defaults = new TreeMap<>();
+    for (TopicConfig config : TopicConfigRules.highest().all()) {
+      defaults.put(TopicDefaultNames.brokerName(config), config.defaultValue());
+    }
+    startup = new NodeStartup(NodeRules.SAFE, defaults, this);
+    commit(new MetadataCommand.FoundCluster("c", FeatureLevel.MIRRORS));
+    recover("c");
+    startup.opened(node(2, 1));
+    answerAll();
+
+    while (state.featureLevel() != FeatureLevel.HIGHEST) {
+      FeatureLevel next = FeatureLevel.of(state.featureLevel().number() + 1);
+      commit(MetadataCommand.RaiseFeatureLevel.supportedByAll(state, next));
+      answerAll();
+      assertThat(state.brokerSettings().fileOf(new NodeId(1)))
+          .as("defaults at %s", next)
+          .hasSameSizeAs(TopicConfigRules.at(next).all());
+    }
   }
 }
