@@ -12,7 +12,7 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// At a lower feature level, today's code judges and stores what that level's release did. A
+/// At a released feature level, today's code judges and stores what that level's release did. A
 /// failure means that a change needs a new level: never record the file again with today's code.
 /// See `docs/internals/feature-levels.md`.
 class RecordedVerdictsTest {
@@ -23,7 +23,8 @@ class RecordedVerdictsTest {
     "e1cfa2d8, TOPIC_SETTINGS",
     "d0963e88, SECURITY",
     "f6c97e7d, COMPACTION",
-    "cfd2a9e9, MIRRORS"
+    "cfd2a9e9, MIRRORS",
+    "025a3886, RELEASE_0_4"
   })
   void judgesAndEncodesEveryCommandAsTheReleaseDid(String release, FeatureLevel level)
       throws IOException {
