@@ -129,7 +129,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
       Duration retentionInterval,
       Duration metricsRefreshInterval,
       ScrubSettings scrub,
-      PlaneInUse plane,
+      DataPlaneHolder plane,
       long pendingBytesMax,
       WriterSettings writerSettings,
       Duration diskStallMax,

@@ -137,7 +137,7 @@ final class NodeStart {
             floe.getDuration("retention.check-interval"),
             floe.getDuration("metrics.refresh-interval"),
             dataPlane.scrub(settings.dataDir()),
-            new PlaneInUse(jobs, dataPlane.keys(), security.reloadInterval()),
+            new DataPlaneHolder(jobs, dataPlane.keys(), security.reloadInterval()),
             floe.getBytes("partition.pending-bytes-max"),
             writerSettings(floe.getConfig("partition")),
             floe.getDuration("store.stall-max"),

@@ -1,7 +1,7 @@
 package io.floe.actors.partition;
 
-import io.floe.actors.replication.Finishing;
 import io.floe.actors.replication.FollowedProducers;
+import io.floe.actors.replication.ReplicaFinalizer;
 import io.floe.api.jobs.Jobs;
 import io.floe.consensus.replication.core.ProducerState;
 import io.floe.consensus.replication.core.StartupRecovery;
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /// full disk is no reason to stop: the footer is tried again until there is space.
 ///
 /// Thread-safety: any thread.
-public final class Footers implements Finishing {
+public final class Footers implements ReplicaFinalizer {
   private static final Logger LOG = LoggerFactory.getLogger(Footers.class);
   private static final Duration RETRY = Duration.ofSeconds(1);
 

@@ -125,7 +125,7 @@ public final class OutputPuller extends AbstractMatchingBehavior<OutputPuller.Co
     public void settled(SegmentId output, boolean isListed) {
       if (claimed.remove(output)) {
         if (!isListed) {
-          parts.finishing().delete(output);
+          parts.finalizer().delete(output);
         }
         copying.remove(output);
       }

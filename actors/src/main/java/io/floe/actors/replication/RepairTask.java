@@ -196,7 +196,7 @@ final class RepairTask implements RepairEffects {
   @Override
   public void prepare(NodeId source) {
     if (segment.baseOffset() == 0 && !isRewritten) {
-      hasTable(Finishing.emptyTable(0));
+      hasTable(ReplicaFinalizer.emptyTable(0));
       return;
     }
     parts
@@ -433,7 +433,7 @@ final class RepairTask implements RepairEffects {
   @Override
   public void delete() {
     abort();
-    parts.finishing().delete(segment.id());
+    parts.finalizer().delete(segment.id());
   }
 
   @Override

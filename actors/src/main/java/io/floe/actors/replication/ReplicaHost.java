@@ -267,7 +267,7 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
 
     @Override
     public void delete(SegmentId segment) {
-      shared.finishing().delete(segment);
+      shared.finalizer().delete(segment);
     }
   }
 }

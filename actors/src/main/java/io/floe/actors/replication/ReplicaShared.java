@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 ///
 /// @param self this node and its store
 /// @param writer this life of this process; its number is the life of the store, too
-/// @param finishing writes footers
+/// @param finalizer writes footers
 /// @param readable how far readers of this node's copies may see
 /// @param mayBlock runs what reads the disk
 /// @param onFatal called when the store failed: the node has to stop
@@ -22,7 +22,7 @@ record ReplicaShared(
     ReplicaId self,
     WriterId writer,
     FenceGroups fences,
-    Finishing finishing,
+    ReplicaFinalizer finalizer,
     ReadableEnds readable,
     Executor mayBlock,
     Supplier<FeatureLevel> featureLevel,

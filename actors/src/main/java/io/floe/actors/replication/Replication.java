@@ -46,7 +46,7 @@ public final class Replication {
   ///
   /// @param self this node and its store
   /// @param writer this life of this process
-  /// @param finishing writes footers
+  /// @param finalizer writes footers
   /// @param readable how far readers of this node's copies may see
   /// @param mayBlock runs what reads the disk
   /// @param goneAfter copies of a node that is away so long are made anew elsewhere
@@ -58,7 +58,7 @@ public final class Replication {
       ReplicaId self,
       WriterId writer,
       ActorRef<MetadataProtocol> metadataLog,
-      Finishing finishing,
+      ReplicaFinalizer finalizer,
       ReadableEnds readable,
       Executor mayBlock,
       Duration goneAfter,
@@ -130,7 +130,7 @@ public final class Replication {
             parts.self(),
             parts.writer(),
             new FenceGroups(parts.store()),
-            parts.finishing(),
+            parts.finalizer(),
             readable,
             parts.mayBlock(),
             () -> metadata.get().featureLevel(),

@@ -172,7 +172,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
   private Behavior<ReplicaCommand> done() {
     leave();
     host.tell(new ReplicaHost.Done(segment.id(), getContext().getSelf()));
-    return Ended.create(() -> shared.finishing().delete(segment.id()));
+    return Ended.create(() -> shared.finalizer().delete(segment.id()));
   }
 
   private void leave() {
@@ -437,7 +437,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     }
     if (core.acceptedEnd() == segment.baseOffset()) {
       dropProducers();
-      producers = shared.finishing().followed().follow(segment.id(), segment.baseOffset(), table);
+      producers = shared.finalizer().followed().follow(segment.id(), segment.baseOffset(), table);
     }
     step(new ReplicaEvent.Prepared());
   }
@@ -479,7 +479,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
   private void onFinishDone(@Nullable Throwable failure) {
     if (failure == null) {
       step(new ReplicaEvent.Finished());
-    } else if (cause(failure) instanceof Finishing.Differs differs) {
+    } else if (cause(failure) instanceof ReplicaFinalizer.Differs differs) {
       getContext()
           .getLog()
           .atError()
@@ -506,7 +506,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     public void prepare(NodeId source) {
       ReplicaStatus status = shared.store().status(segment.id());
       if (segment.baseOffset() == 0) {
-        onSelf(new ReplicaCommand.TableFetched(Finishing.emptyTable(0)));
+        onSelf(new ReplicaCommand.TableFetched(ReplicaFinalizer.emptyTable(0)));
       } else if (status != null && status.durableEnd() > segment.baseOffset()) {
         onSelf(new ReplicaCommand.TableFetched(UNKNOWN_TABLE));
       } else {
@@ -616,7 +616,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
       ActorRef<ReplicaCommand> self = getContext().getSelf();
       var _ =
           shared
-              .finishing()
+              .finalizer()
               .finish(segment.id(), endOffset, digest, tableAtBase)
               .whenComplete((done, failure) -> self.tell(new ReplicaCommand.FinishDone(failure)));
     }
@@ -629,7 +629,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
 
     @Override
     public void delete() {
-      shared.finishing().delete(segment.id());
+      shared.finalizer().delete(segment.id());
     }
   }
 

@@ -3,8 +3,8 @@ package io.floe.actors.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.Seeds;
-import io.floe.actors.replication.Finishing;
 import io.floe.actors.replication.FollowedProducers;
+import io.floe.actors.replication.ReplicaFinalizer;
 import io.floe.api.jobs.Jobs;
 import io.floe.consensus.replication.core.ProducerState;
 import io.floe.model.NodeId;
@@ -61,7 +61,7 @@ class FollowedStateTest {
               Runnable::run,
               new Jobs(Thread::new),
               failure -> {});
-      byte[] atBase = Finishing.emptyTable(0);
+      byte[] atBase = ReplicaFinalizer.emptyTable(0);
       int outcomes = 0;
       for (int i = 1; i <= SEGMENTS; i++) {
         // Enough producers in one segment to make the oldest ones expire.

@@ -3,7 +3,7 @@ package io.floe.actors.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.floe.actors.replication.Finishing;
+import io.floe.actors.replication.ReplicaFinalizer;
 import io.floe.api.jobs.Jobs;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -79,10 +79,10 @@ class FootersTest {
                       .finish(SPEC.id(), 101, status.digest(), null)
                       .toCompletableFuture()
                       .get(60, TimeUnit.SECONDS))
-          .hasCauseInstanceOf(Finishing.Differs.class)
+          .hasCauseInstanceOf(ReplicaFinalizer.Differs.class)
           .hasMessageContaining("producer state");
       footers
-          .finish(SPEC.id(), 101, status.digest(), Finishing.emptyTable(100))
+          .finish(SPEC.id(), 101, status.digest(), ReplicaFinalizer.emptyTable(100))
           .toCompletableFuture()
           .get(60, TimeUnit.SECONDS);
       assertThat(store.status(SPEC.id())).as("sealed").isNull();
@@ -94,7 +94,7 @@ class FootersTest {
   void aReplicaWithADamagedMarkerGetsNoFooterAndIsRepaired() throws Exception {
     try (SegmentStore store = SegmentStores.open(StoreSettings.of(dir))) {
       store
-          .fence(List.of(new FenceRequest(SPEC, 1, Finishing.emptyTable(100))))
+          .fence(List.of(new FenceRequest(SPEC, 1, ReplicaFinalizer.emptyTable(100))))
           .toCompletableFuture()
           .get(60, TimeUnit.SECONDS);
       fill(store, MarkerBatch.build(7, (short) 0, false, 0, 0).put(69, (byte) 1));
@@ -110,7 +110,7 @@ class FootersTest {
       footers.outcomes().transactionsEnabled();
       long digest = Objects.requireNonNull(store.status(SPEC.id())).digest();
       assertThatThrownBy(footers.finish(SPEC.id(), 101, digest, null).toCompletableFuture()::join)
-          .hasCauseInstanceOf(Finishing.Differs.class)
+          .hasCauseInstanceOf(ReplicaFinalizer.Differs.class)
           .hasMessageContaining("batches that cannot be read");
     }
   }
@@ -131,7 +131,7 @@ class FootersTest {
               Runnable::run,
               new Jobs(Thread::new),
               failure -> {});
-      footers.followed().follow(SPEC.id(), 100, Finishing.emptyTable(100)).append(marker);
+      footers.followed().follow(SPEC.id(), 100, ReplicaFinalizer.emptyTable(100)).append(marker);
       long digest = Objects.requireNonNull(store.status(SPEC.id())).digest();
       footers.finish(SPEC.id(), 101, digest, null).toCompletableFuture().join();
       assertThat(store.producerState(SPEC.id()).toCompletableFuture().join())

@@ -9,7 +9,7 @@ import io.floe.actors.TestKits;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.metrics.TrafficMetrics;
-import io.floe.actors.replication.Finishing;
+import io.floe.actors.replication.ReplicaFinalizer;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.consensus.BrokenInvariant;
@@ -673,7 +673,7 @@ class PartitionRouterTest {
             1,
             input.state(),
             new RecordAges(0, 0));
-    rig.store.footers.put(output.id(), Finishing.emptyTable(10));
+    rig.store.footers.put(output.id(), ReplicaFinalizer.emptyTable(10));
     rig.router.tell(
         new PartitionCommand.ChainChanged(
             before

@@ -3,7 +3,7 @@ package io.floe.actors.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.floe.actors.replication.Finishing;
+import io.floe.actors.replication.ReplicaFinalizer;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
@@ -62,7 +62,8 @@ class ProducerStatesTest {
   /// The next writer is to have the segment before, and cannot say yet which producers wrote to it.
   @Test
   void whatCannotBeMadeHereComesFromAnotherCopy() throws Exception {
-    assertThat(loaded(Finishing.emptyTable(5)).get(60, TimeUnit.SECONDS).endOffset()).isEqualTo(5);
+    assertThat(loaded(ReplicaFinalizer.emptyTable(5)).get(60, TimeUnit.SECONDS).endOffset())
+        .isEqualTo(5);
     assertThat(asked).containsExactly(new NodeId(2));
   }
 
@@ -77,7 +78,8 @@ class ProducerStatesTest {
   @Test
   void aFollowerBeyondTheSealsEndDoesNotUseItsState() throws Exception {
     followedRecords = 6;
-    assertThat(loaded(Finishing.emptyTable(5)).get(60, TimeUnit.SECONDS).producerCount()).isZero();
+    assertThat(loaded(ReplicaFinalizer.emptyTable(5)).get(60, TimeUnit.SECONDS).producerCount())
+        .isZero();
   }
 
   /// Whoever has the other copy may be the one that died: appends wait for this.
@@ -91,7 +93,7 @@ class ProducerStatesTest {
   /// them a second time.
   @Test
   void whatIsMissingHereIsKnownToAnotherCopy() throws Exception {
-    assertThat(loaded(Finishing.emptyTable(5), true).get(60, TimeUnit.SECONDS).endOffset())
+    assertThat(loaded(ReplicaFinalizer.emptyTable(5), true).get(60, TimeUnit.SECONDS).endOffset())
         .isEqualTo(5);
     assertThat(asked).containsExactly(new NodeId(2));
   }
@@ -107,7 +109,7 @@ class ProducerStatesTest {
             task.run();
           }
         };
-    assertThat(loaded(Finishing.emptyTable(5), true).get().endOffset()).isEqualTo(5);
+    assertThat(loaded(ReplicaFinalizer.emptyTable(5), true).get().endOffset()).isEqualTo(5);
     assertThat(asked).hasSize(1);
   }
 
@@ -189,7 +191,7 @@ class ProducerStatesTest {
       if (isShortHere) {
         SegmentSpec spec = new SegmentSpec(opened.last().id(), id, 0, opened.last().epoch(), false);
         store
-            .fence(List.of(new FenceRequest(spec, 1, Finishing.emptyTable(0))))
+            .fence(List.of(new FenceRequest(spec, 1, ReplicaFinalizer.emptyTable(0))))
             .toCompletableFuture()
             .get(60, TimeUnit.SECONDS);
       }
@@ -214,7 +216,7 @@ class ProducerStatesTest {
         }
         tables
             .followed()
-            .follow(opened.last().id(), 0, Finishing.emptyTable(0))
+            .follow(opened.last().id(), 0, ReplicaFinalizer.emptyTable(0))
             .append(batch.build());
       }
       CompletableFuture<ProducerState> table =

@@ -121,7 +121,7 @@ class BulkServerTest {
   /// A new writer without a replica of the segment waits for it.
   @Test
   void theTableAtTheEndIsGivenWhileTheFooterWaits(@TempDir Path dir) throws Exception {
-    byte[] atEnd = Finishing.emptyTable(5);
+    byte[] atEnd = ReplicaFinalizer.emptyTable(5);
     SegmentStore store =
         fake(
             SegmentStore.class,
@@ -129,7 +129,7 @@ class BulkServerTest {
                 switch (method) {
                   case "producerStateOfPendingSeal" -> atEnd;
                   case "status" -> null;
-                  default -> CompletableFuture.completedFuture(Finishing.emptyTable(0));
+                  default -> CompletableFuture.completedFuture(ReplicaFinalizer.emptyTable(0));
                 });
     try (ScriptedPeer asking = new ScriptedPeer(dir)) {
       serve(asking, store, MetadataState.EMPTY);

@@ -269,7 +269,7 @@ class DataPlaneEnvelopesTest {
             SELF.writer(),
             new FenceGroups(store),
             fake(
-                Finishing.class,
+                ReplicaFinalizer.class,
                 (method, _) -> method.equals("followed") ? new FollowedProducers() : null),
             new ReadableEnds(),
             Runnable::run,

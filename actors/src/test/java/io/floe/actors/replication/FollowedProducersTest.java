@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class FollowedProducersTest {
   private static final SegmentId FIRST = new SegmentId(1);
   private static final SegmentId SECOND = new SegmentId(2);
-  private static final byte[] EMPTY = Finishing.emptyTable(0);
+  private static final byte[] EMPTY = ReplicaFinalizer.emptyTable(0);
 
   private final FollowedProducers all = new FollowedProducers(3);
 
@@ -44,7 +44,7 @@ class FollowedProducersTest {
   /// A sealed replica answers a request for its table with the one at its end.
   @Test
   void ignoresATableThatIsNotTheOneAtTheBase() {
-    var _ = all.follow(FIRST, 0, Finishing.emptyTable(5));
+    var _ = all.follow(FIRST, 0, ReplicaFinalizer.emptyTable(5));
     assertThat(all.encodeAt(FIRST, 5)).isNull();
     var _ = all.follow(SECOND, 0, new byte[0]);
     assertThat(all.encodeAt(SECOND, 0)).isNull();

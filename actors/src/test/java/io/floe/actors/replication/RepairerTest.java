@@ -122,7 +122,7 @@ class RepairerTest {
             SELF.replica(),
             SELF.writer(),
             metadataLog.getRef(),
-            fake(Finishing.class, (_, arguments) -> deleted.add((SegmentId) arguments[0])),
+            fake(ReplicaFinalizer.class, (_, arguments) -> deleted.add((SegmentId) arguments[0])),
             new ReadableEnds(),
             Runnable::run,
             Duration.ofHours(1),

@@ -58,9 +58,9 @@ class ReplicaHostTest {
   private ActorRef<ReplicaHost.Command> host(
       DataPlane plane, MetadataState state, ReplicationRig.Answers store, SegmentId copied) {
     SegmentStore held = fake(SegmentStore.class, store);
-    Finishing finishing =
+    ReplicaFinalizer finalizer =
         fake(
-            Finishing.class,
+            ReplicaFinalizer.class,
             (method, arguments) -> {
               done.add(method + " " + arguments[0]);
               return method.equals("finish") ? CompletableFuture.completedFuture(null) : null;
@@ -73,7 +73,7 @@ class ReplicaHostTest {
                 SELF.replica(),
                 SELF.writer(),
                 new FenceGroups(held),
-                finishing,
+                finalizer,
                 new ReadableEnds(),
                 Runnable::run,
                 state::featureLevel,

@@ -242,7 +242,7 @@ class ReplicaSyncTest {
     replica.tell(
         new ReplicaCommand.Event(new ReplicaEvent.SealedApplied(1, digest, Disposition.FINAL)));
     syncs.awaitHeld();
-    assertThat(footers.followed().encodeAt(id, 1)).isEqualTo(Finishing.emptyTable(1));
+    assertThat(footers.followed().encodeAt(id, 1)).isEqualTo(ReplicaFinalizer.emptyTable(1));
 
     syncs.release();
     host.expectMessageClass(ReplicaHost.Done.class, TIMEOUT);
@@ -255,7 +255,7 @@ class ReplicaSyncTest {
     peer.send(new Recover(segment, ATTEMPT, 1, digest, OTHER.id()));
     answerFetch();
     peer.next(Recovered.class);
-    assertThat(footers.followed().encodeAt(id, 1)).isEqualTo(Finishing.emptyTable(1));
+    assertThat(footers.followed().encodeAt(id, 1)).isEqualTo(ReplicaFinalizer.emptyTable(1));
 
     replica.tell(new ReplicaCommand.Event(new ReplicaEvent.SealedApplied(2, 0, Disposition.FINAL)));
     host.expectMessageClass(ReplicaHost.RepairWanted.class, TIMEOUT);
@@ -415,7 +415,7 @@ class ReplicaSyncTest {
     OpenSegment open =
         store.open(
             new SegmentSpec(id, segment.partition(), 0, EPOCH, false),
-            Finishing.emptyTable(0),
+            ReplicaFinalizer.emptyTable(0),
             fake(
                 DurabilityListener.class,
                 (method, arguments) -> {

@@ -123,7 +123,7 @@ class ReplicationStartTest {
             SELF.replica(),
             SELF.writer(),
             kit.<MetadataProtocol>createTestProbe().getRef(),
-            fake(Finishing.class, (method, arguments) -> null),
+            fake(ReplicaFinalizer.class, (method, arguments) -> null),
             new ReadableEnds(),
             Runnable::run,
             Duration.ofHours(1),

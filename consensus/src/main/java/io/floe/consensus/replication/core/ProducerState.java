@@ -169,7 +169,7 @@ public final class ProducerState {
     }
     Producer producer = byId.get(batch.producerId());
     if (producer == null) {
-      // It may have been forgotten: any sequence may be the next one, see Newcomers.
+      // It may have been forgotten: any sequence may be the next one, see FirstBatchGate.
       return NEW;
     }
     if (batch.producerEpoch() < producer.epoch) {

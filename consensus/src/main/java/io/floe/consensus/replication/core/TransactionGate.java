@@ -59,7 +59,7 @@ final class TransactionGate {
 
   private final SegmentId origin;
   private final ProducerState producers;
-  private final Newcomers newcomers;
+  private final FirstBatchGate firstBatchGate;
   private final TransactionGateRules rules;
   private final SequencedMap<Long, Open> open = new LinkedHashMap<>();
   private final SequencedMap<Long, Verification> verifications = new LinkedHashMap<>();
@@ -106,12 +106,12 @@ final class TransactionGate {
   TransactionGate(
       SegmentId origin,
       ProducerState producers,
-      Newcomers newcomers,
+      FirstBatchGate firstBatchGate,
       WriterSettings settings,
       TransactionGateRules rules) {
     this.origin = origin;
     this.producers = producers;
-    this.newcomers = newcomers;
+    this.firstBatchGate = firstBatchGate;
     this.rules = rules;
     batches = new HeldRequests(settings.queuedBatchesMax(), settings.queuedBytesMax() / HELD_SHARE);
     markers = new HeldRequests(OPEN_MAX, Long.MAX_VALUE);
@@ -162,7 +162,7 @@ final class TransactionGate {
   /// Holds a batch, or refuses it if too many are held. Returns whether it is held.
   boolean hold(Request request, WriterEffects effects) {
     if (!batches.offer(request)) {
-      newcomers.refusedIfNew(request.batch(), producers);
+      firstBatchGate.refusedIfNew(request.batch(), producers);
       effects.refused(request.token(), AppendRefusal.OVERLOADED);
       return false;
     }
@@ -437,7 +437,7 @@ final class TransactionGate {
 
   private Verdict refuse(
       long token, BatchInfo batch, TransactionError error, String reason, WriterEffects effects) {
-    newcomers.refusedIfNew(batch, producers);
+    firstBatchGate.refusedIfNew(batch, producers);
     effects.transactions().notVerified(token, error, reason);
     return Verdict.HANDLED;
   }

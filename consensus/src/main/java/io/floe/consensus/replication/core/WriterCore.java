@@ -36,7 +36,7 @@ public final class WriterCore {
 
   private final SegmentRecord segment;
   private final ProducerState producers;
-  private final Newcomers newcomers;
+  private final FirstBatchGate firstBatchGate;
   private final TransactionGate gate;
   private final WriterSettings settings;
   private final WriterTrace trace;
@@ -84,15 +84,15 @@ public final class WriterCore {
       WriterSettings settings,
       WriterTrace trace,
       TransactionGateRules rules) {
-    Newcomers newcomers = new Newcomers();
-    TransactionGate gate = new TransactionGate(segment.id(), producers, newcomers, settings, rules);
-    this(segment, producers, newcomers, gate, settings, trace);
+    FirstBatchGate firstBatchGate = new FirstBatchGate();
+    TransactionGate gate = new TransactionGate(segment.id(), producers, firstBatchGate, settings, rules);
+    this(segment, producers, firstBatchGate, gate, settings, trace);
   }
 
   private WriterCore(
       SegmentRecord segment,
       ProducerState producers,
-      Newcomers newcomers,
+      FirstBatchGate firstBatchGate,
       TransactionGate gate,
       WriterSettings settings,
       WriterTrace trace) {
@@ -109,7 +109,7 @@ public final class WriterCore {
     producers.beginSegment();
     this.segment = segment;
     this.producers = producers;
-    this.newcomers = newcomers;
+    this.firstBatchGate = firstBatchGate;
     this.gate = gate;
     this.settings = settings;
     this.trace = trace;
@@ -130,7 +130,7 @@ public final class WriterCore {
         nextSegment.baseOffset() == endOffset && nextSegment.writer().equals(segment.writer()),
         "I8 ChainContiguous",
         "successor does not go on");
-    return new WriterCore(nextSegment, producers, newcomers, gate, settings, trace);
+    return new WriterCore(nextSegment, producers, firstBatchGate, gate, settings, trace);
   }
 
   public SegmentRecord segment() {
@@ -286,7 +286,7 @@ public final class WriterCore {
     } else if (!inflight.hasRoom(batch.sizeBytes())) {
       turnAway(token, batch, AppendRefusal.OVERLOADED, effects);
     } else if (judge(event, token, batch, effects) == TransactionGate.Verdict.ASSIGN) {
-      AppendRefusal tooEarly = isNewcomer(batch) ? newcomers.admit(batch, connection) : null;
+      AppendRefusal tooEarly = isNewcomer(batch) ? firstBatchGate.admit(batch, connection) : null;
       if (tooEarly == null) {
         assign(token, batch, effects);
       } else {
@@ -371,7 +371,7 @@ public final class WriterCore {
   }
 
   private void turnAway(long token, BatchInfo batch, AppendRefusal reason, WriterEffects effects) {
-    newcomers.refusedIfNew(batch, producers);
+    firstBatchGate.refusedIfNew(batch, producers);
     effects.refused(token, reason);
   }
 

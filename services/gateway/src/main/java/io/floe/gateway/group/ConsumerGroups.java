@@ -9,7 +9,7 @@ import io.floe.api.transaction.Verifier;
 import io.floe.gateway.lag.LogRangeServer;
 import io.floe.gateway.share.SharePartitions;
 import io.floe.gateway.walrus.GroupCursorStore;
-import io.floe.gateway.walrus.WriterSide;
+import io.floe.gateway.walrus.WriterRequestHandler;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
@@ -89,7 +89,7 @@ public final class ConsumerGroups implements AutoCloseable {
   private final NodeGroups groups;
   private final TransactionalOffsets transactional;
   private final GroupConfigs configs;
-  private final WriterSide cursors;
+  private final WriterRequestHandler cursors;
   private final CursorMoves cursorMoves;
   private final CursorCommits cursorCommits;
   private final MirroredCommits mirroredCommits;
@@ -165,7 +165,8 @@ public final class ConsumerGroups implements AutoCloseable {
             node, ShareSettings.queues(settings, coordinator), shareStates, configs::queue);
     groups = new NodeGroups(node, this);
     transactional = new TransactionalOffsets(log, this, offsets);
-    cursors = WriterSide.start(log, node.peers(), jobs(), new GroupCursorStore(log, groups));
+    cursors =
+        WriterRequestHandler.start(log, node.peers(), jobs(), new GroupCursorStore(log, groups));
     cursorMoves = new CursorMoves(log, cursors, jobs());
     cursorCommits = new CursorCommits(service);
     mirroredCommits = new MirroredCommits(log, service);
@@ -298,7 +299,7 @@ public final class ConsumerGroups implements AutoCloseable {
   }
 
   /// What this node does for Walrus clients of all nodes.
-  public WriterSide cursors() {
+  public WriterRequestHandler cursors() {
     return cursors;
   }
 

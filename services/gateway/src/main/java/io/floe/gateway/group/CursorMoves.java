@@ -3,7 +3,7 @@ package io.floe.gateway.group;
 import io.floe.api.jobs.Jobs;
 import io.floe.api.log.MetadataView;
 import io.floe.gateway.walrus.GroupCursorStore;
-import io.floe.gateway.walrus.WriterSide;
+import io.floe.gateway.walrus.WriterRequestHandler;
 import io.floe.model.metadata.TopicRecord;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,10 +29,10 @@ final class CursorMoves {
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
   private final MetadataView log;
-  private final WriterSide cursors;
+  private final WriterRequestHandler cursors;
   private final Jobs jobs;
 
-  CursorMoves(MetadataView log, WriterSide cursors, Jobs jobs) {
+  CursorMoves(MetadataView log, WriterRequestHandler cursors, Jobs jobs) {
     this.log = log;
     this.cursors = cursors;
     this.jobs = jobs;

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// older than the last.
 ///
 /// Groups forget the offsets of a group without members after a time (Kafka's
-/// `offsets.retention.minutes`, a week): [WriterSide#refresh] saves them again long before.
+/// `offsets.retention.minutes`, a week): [WriterRequestHandler#refresh] saves them again long
+/// before.
 ///
 /// Thread-safety: any thread.
 public final class GroupCursorStore implements CursorStore {

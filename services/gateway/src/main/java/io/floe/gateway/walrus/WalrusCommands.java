@@ -42,7 +42,8 @@ final class WalrusCommands {
   private final Connections connections;
   private final CommandAccess access;
 
-  WalrusCommands(LogService node, WalrusSettings settings, WriterSide here, Counters counters) {
+  WalrusCommands(
+      LogService node, WalrusSettings settings, WriterRequestHandler here, Counters counters) {
     this.log = node.log();
     this.admin = node.admin();
     this.jobs = node.jobs();

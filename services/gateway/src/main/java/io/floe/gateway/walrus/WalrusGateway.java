@@ -58,7 +58,7 @@ public final class WalrusGateway implements AutoCloseable {
       LogService node,
       WalrusSettings settings,
       ListenerSecurity security,
-      WriterSide here)
+      WriterRequestHandler here)
       throws IOException {
     this.listening = listening;
     this.address = (InetSocketAddress) listening.getLocalAddress();
@@ -78,7 +78,7 @@ public final class WalrusGateway implements AutoCloseable {
       LogService node,
       WalrusSettings settings,
       ListenerSecurity security,
-      WriterSide here,
+      WriterRequestHandler here,
       ServerSocketChannel listening)
       throws IOException {
     WalrusGateway gateway = new WalrusGateway(listening, node, settings, security, here);

@@ -36,12 +36,12 @@ final class WriterRoute implements LeaderRequest.Blocking<Supplier<WriterRequest
   private final MetadataView log;
   private final PeerRpc peers;
   private final Jobs jobs;
-  private final WriterSide here;
+  private final WriterRequestHandler here;
   private final LeaderCalls writers;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
-  WriterRoute(MetadataView log, PeerRpc peers, Jobs jobs, WriterSide here) {
+  WriterRoute(MetadataView log, PeerRpc peers, Jobs jobs, WriterRequestHandler here) {
     this.log = log;
     this.peers = peers;
     this.jobs = jobs;
@@ -120,7 +120,8 @@ final class WriterRoute implements LeaderRequest.Blocking<Supplier<WriterRequest
       }
       TopicRecord topic = log.metadata().topic(request.topic());
       return new WriterReply.NotNow(
-          failed.getMessage() + (topic == null ? "" : "; " + WriterSide.notLeader(topic)));
+          failed.getMessage()
+              + (topic == null ? "" : "; " + WriterRequestHandler.notLeader(topic)));
     }
   }
 

@@ -5,8 +5,11 @@
 ///   WalrusServer ─▶ WalrusConnection ─▶ CommandParser
 ///                        │
 ///                        ▼
-///                   WalrusCommands ──▶ WriterRoute ──here──▶ WriterSide ─▶ TopicCursor ─▶ CursorCore
-///                                          └──elsewhere──▶ (data plane) ──▶ WriterSide of that node
+///                   WalrusCommands
+///                        │
+///                        ▼
+///                   WriterRoute ──here──▶ WriterRequestHandler ─▶ TopicCursor ─▶ CursorCore
+///                        └──elsewhere──▶ (data plane) ──▶ WriterRequestHandler of that node
 /// ```
 @NullMarked
 package io.floe.gateway.walrus;

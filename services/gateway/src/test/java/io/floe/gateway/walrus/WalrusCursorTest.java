@@ -290,7 +290,7 @@ class WalrusCursorTest {
 
   @Test
   void aCallThatComesTooLateChangesNothing() {
-    WriterSide side = nodes.side(GatewayLog.NODE);
+    WriterRequestHandler side = nodes.side(GatewayLog.NODE);
     TopicId topic = nodes.log.topic("t").id();
     Holder holder = new Holder(GatewayLog.NODE, new ProcessIncarnation(1), 99);
     assertThat(side.handle(new WriterRequest.Get(topic, holder, 1, -1, 0)))

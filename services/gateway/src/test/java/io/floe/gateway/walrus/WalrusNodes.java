@@ -31,7 +31,7 @@ final class WalrusNodes implements AutoCloseable {
   final LogFaults faults = new LogFaults();
   final MemoryCursors cursors = new MemoryCursors();
   private final Map<NodeId, PeerRpc.Handler> handlers = new HashMap<>();
-  private final Map<NodeId, WriterSide> sides = new HashMap<>();
+  private final Map<NodeId, WriterRequestHandler> sides = new HashMap<>();
   private final Map<NodeId, WalrusGateway> gateways = new HashMap<>();
   private final String config;
 
@@ -55,7 +55,7 @@ final class WalrusNodes implements AutoCloseable {
 
   private void start(NodeId node) throws IOException {
     View view = new View(node);
-    sides.put(node, WriterSide.start(view, view.peers(), view.jobs(), cursors));
+    sides.put(node, WriterRequestHandler.start(view, view.peers(), view.jobs(), cursors));
     listen(node);
   }
 
@@ -89,7 +89,7 @@ final class WalrusNodes implements AutoCloseable {
   }
 
   /// What a node does for clients of all nodes.
-  WriterSide side(NodeId node) {
+  WriterRequestHandler side(NodeId node) {
     return Objects.requireNonNull(sides.get(node));
   }
 
@@ -116,7 +116,7 @@ final class WalrusNodes implements AutoCloseable {
   @Override
   public void close() {
     gateways.values().forEach(WalrusGateway::close);
-    sides.values().forEach(WriterSide::close);
+    sides.values().forEach(WriterRequestHandler::close);
     log.close();
   }
 

@@ -21,8 +21,8 @@ final class WalrusSyncTest {
                 .withFallback(ConfigFactory.defaultReference())
                 .resolve());
     try (NodeOnSimulatedDisk node = new NodeOnSimulatedDisk(dir);
-        WriterSide writer =
-            WriterSide.start(
+        WriterRequestHandler writer =
+            WriterRequestHandler.start(
                 node.log().log(), node.log().peers(), node.log().jobs(), new MemoryCursors());
         WalrusGateway gateway =
             WalrusGateway.start(

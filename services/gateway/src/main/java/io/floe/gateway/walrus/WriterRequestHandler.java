@@ -37,12 +37,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What this node does for clients of all nodes with the topics that it writes. Each node has one,
-/// whether it listens for such clients itself or not: any node may come to write any topic.
+/// Handles the requests of Walrus clients, connected to any node, for the topics that this node
+/// writes. Every node has a handler, even without a Walrus listener, because any node may become
+/// the writer of any topic.
 ///
 /// Thread-safety: any thread that may block.
-public final class WriterSide implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(WriterSide.class);
+public final class WriterRequestHandler implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(WriterRequestHandler.class);
   private static final long LIST_TIMEOUT_SECONDS = 30;
   private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration LEADERSHIP_TIMEOUT = Duration.ofSeconds(5);
@@ -68,7 +69,7 @@ public final class WriterSide implements AutoCloseable {
 
   private volatile boolean isClosed;
 
-  private WriterSide(Log log, PeerRpc peers, Jobs jobs, CursorStore store) {
+  private WriterRequestHandler(Log log, PeerRpc peers, Jobs jobs, CursorStore store) {
     this.log = log;
     this.jobs = jobs;
     this.store = store;
@@ -78,10 +79,10 @@ public final class WriterSide implements AutoCloseable {
   }
 
   /// From now on this node answers the others.
-  public static WriterSide start(Log log, PeerRpc peers, Jobs jobs, CursorStore store) {
-    WriterSide side = new WriterSide(log, peers, jobs, store);
-    peers.serve(PeerService.WALRUS, side::onCall);
-    return side;
+  public static WriterRequestHandler start(Log log, PeerRpc peers, Jobs jobs, CursorStore store) {
+    WriterRequestHandler handler = new WriterRequestHandler(log, peers, jobs, store);
+    peers.serve(PeerService.WALRUS, handler::onCall);
+    return handler;
   }
 
   /// The connections of clients to this node; none without a listener.

@@ -6,19 +6,19 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// The data plane of a node that may end while it is still being opened: whoever comes second, the
-/// one who opened it or the one who ends the node, closes it.
+/// Holds a node's data plane, and closes it even if the node stops while the plane is still being
+/// opened. Whichever of [#opened] and [#close] runs second closes the plane.
 ///
 /// Thread-safety: any thread.
-final class PlaneInUse {
+final class DataPlaneHolder {
   private final AtomicReference<@Nullable DataPlane> plane = new AtomicReference<>();
   private volatile boolean isClosed;
   private final Jobs jobs;
   private final @Nullable DataKeyFile keys;
   private final Duration reloadInterval;
 
-  /// The plane follows the file `keys`, if there is one.
-  PlaneInUse(Jobs jobs, @Nullable DataKeyFile keys, Duration reloadInterval) {
+  /// @param keys the file from which the plane reloads its data keys, or null if there is none
+  DataPlaneHolder(Jobs jobs, @Nullable DataKeyFile keys, Duration reloadInterval) {
     this.jobs = jobs;
     this.keys = keys;
     this.reloadInterval = reloadInterval;
@@ -34,7 +34,7 @@ final class PlaneInUse {
     }
   }
 
-  /// Null before it is open, and once it is closed.
+  /// The data plane, or null before it is opened and after it is closed.
   @Nullable DataPlane get() {
     return plane.get();
   }

@@ -13,13 +13,13 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class PlaneInUseTest {
+class DataPlaneHolderTest {
   @TempDir Path dir;
 
   /// Nobody else would close it, and the next life of the node could not take its port.
   @Test
   void closesWhatIsOpenedAfterTheEndOfTheNode() throws Exception {
-    PlaneInUse plane = new PlaneInUse(new Jobs(Thread::new), null, Duration.ZERO);
+    DataPlaneHolder plane = new DataPlaneHolder(new Jobs(Thread::new), null, Duration.ZERO);
     plane.close();
     DataPlane late = ReplicationRig.plane(dir);
     int port = late.address().port();
