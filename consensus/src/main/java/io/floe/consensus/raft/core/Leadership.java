@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// One tenure of a leader: from the election to the step down, in one term. What it knows of others
-/// and what it owes to those who asked ends with it.
+/// The state of a leader for one term, from its election until it steps down. The followers'
+/// progress and the pending requests end with it.
 ///
 /// Source: Raft paper §5.3, §5.4.2; Raft thesis §3.10, §4, §6.2, §6.4.
 final class Leadership {
@@ -26,12 +26,12 @@ final class Leadership {
       proposals.appended(state.log.entry(i));
     }
     firstIndexOfTerm = state.log.lastIndex() + 1;
-    followMembership();
+    updatePeers();
     append(Entry.Kind.NOOP, Payload.EMPTY);
     heartbeat();
   }
 
-  // ---- what is asked of it
+  // ---- requests
 
   void propose(long token, Payload command) {
     RaftSettings settings = state.settings;
@@ -55,7 +55,7 @@ final class Leadership {
     }
     Membership next = state.membership().after(change);
     proposals.await(append(Entry.Kind.CONFIG, RaftCodec.encodeMembership(next)), token);
-    followMembership();
+    updatePeers();
   }
 
   private Outcome.@Nullable Reason refusalOf(MembershipChange change) {
@@ -83,11 +83,11 @@ final class Leadership {
         state.settings.promotionLagEntriesMax());
   }
 
-  void read(ReadIndex.Asker asker) {
-    reads.add(asker);
+  void read(ReadIndex.Asker requester) {
+    reads.add(requester);
   }
 
-  int openReads() {
+  int pendingReads() {
     return reads.size();
   }
 
@@ -107,7 +107,7 @@ final class Leadership {
     state.outbox.refuse(token, reason, state.self);
   }
 
-  // ---- what others say
+  // ---- responses from followers
 
   @Nullable Progress heardFrom(MemberId member) {
     Progress progress = peers.get(member);
@@ -132,7 +132,7 @@ final class Leadership {
   void heartbeatAcked(Progress progress, long ackedRound) {
     progress.ackedRound = Math.max(progress.ackedRound, Math.min(ackedRound, round));
     progress.isProbeSent = false;
-    progress.isPingDue = progress.matchIndex() < state.log.lastIndex();
+    progress.isEmptyAppendDue = progress.matchIndex() < state.log.lastIndex();
   }
 
   void snapshotProgressed(Progress progress, RaftMessage.SnapshotProgress message) {
@@ -142,9 +142,9 @@ final class Leadership {
     }
   }
 
-  // ---- time
+  // ---- timeouts
 
-  /// Counts a tick; says why the office is lost, or null.
+  /// Advances the timers by one tick. Returns the reason why the leader must step down, or null.
   @Nullable String tick() {
     RaftSettings settings = state.settings;
     if (++quorumCheckElapsed >= settings.electionTicks()) {
@@ -169,17 +169,18 @@ final class Leadership {
     return null;
   }
 
-  /// Raft thesis §6.2: a leader that hears from no quorum gives its clients free.
+  /// Check-quorum: whether a quorum of voters has responded since the last check. A leader without
+  /// a quorum steps down, so that its clients can try another member (Raft thesis §6.2).
   private boolean hasQuorumContact() {
-    int heard = 0;
+    int activeVoters = 0;
     for (MemberId voter : state.membership().voters()) {
       Progress progress = peers.get(voter);
       if (voter.equals(state.self) || (progress != null && progress.isActive)) {
-        heard++;
+        activeVoters++;
       }
     }
     peers.values().forEach(progress -> progress.isActive = false);
-    return heard >= state.membership().quorum();
+    return activeVoters >= state.membership().quorum();
   }
 
   private void heartbeat() {
@@ -193,9 +194,11 @@ final class Leadership {
                     round)));
   }
 
-  // ---- the end of each step
+  // ---- end of a step
 
-  /// Commits, sends and confirms what has become possible.
+  /// Advances the commit index, confirms reads and sends entries, as far as each is possible.
+  ///
+  /// @return whether the commit index advanced
   boolean advance() {
     boolean hasAdvanced = advanceCommitIndex();
     advanceReads();
@@ -206,28 +209,29 @@ final class Leadership {
     return hasAdvanced;
   }
 
-  /// The largest index that a quorum of voters has durably; own term only (Raft paper §5.4.2).
+  /// Commits the highest index that is durable on a quorum of voters, if its entry is of the
+  /// current term (Raft paper §5.4.2).
   private boolean advanceCommitIndex() {
     List<MemberId> voters = state.membership().voters();
-    long[] matches = new long[voters.size()];
-    for (int i = 0; i < matches.length; i++) {
+    long[] matchIndexes = new long[voters.size()];
+    for (int i = 0; i < matchIndexes.length; i++) {
       MemberId voter = voters.get(i);
       Progress progress = peers.get(voter);
       if (voter.equals(state.self)) {
-        matches[i] = state.log.durableIndex();
+        matchIndexes[i] = state.log.durableIndex();
       } else if (progress != null) {
-        matches[i] = progress.matchIndex();
+        matchIndexes[i] = progress.matchIndex();
       }
     }
-    Arrays.sort(matches);
-    long onQuorum = matches[matches.length - state.membership().quorum()];
+    Arrays.sort(matchIndexes);
+    long quorumIndex = matchIndexes[matchIndexes.length - state.membership().quorum()];
     long before = state.commitIndex();
-    if (onQuorum <= before
-        || !state.rules.mayCommitByCounting(state.log.term(onQuorum), state.term())) {
+    if (quorumIndex <= before
+        || !state.rules.mayCommitByCounting(state.log.term(quorumIndex), state.term())) {
       return false;
     }
-    state.commitTo(onQuorum);
-    for (long i = before + 1; i <= onQuorum; i++) {
+    state.commitTo(quorumIndex);
+    for (long i = before + 1; i <= quorumIndex; i++) {
       proposals.committed(state.log.entry(i));
     }
     return true;
@@ -277,7 +281,7 @@ final class Leadership {
       case REPLICATE -> pipeline(member, progress);
       case SNAPSHOT -> sendChunk(member, progress);
     }
-    progress.isPingDue = false;
+    progress.isEmptyAppendDue = false;
   }
 
   private void pipeline(MemberId member, Progress progress) {
@@ -286,8 +290,8 @@ final class Leadership {
       sendEntries(member, progress);
       hasSent = true;
     }
-    // An empty message finds out whether one was lost, and tells the commit index.
-    if (!hasSent && (progress.isPingDue || progress.commitSent < state.commitIndex())) {
+    // An empty append detects a lost message and carries the commit index.
+    if (!hasSent && (progress.isEmptyAppendDue || progress.sentCommitIndex < state.commitIndex())) {
       send(member, progress, List.of());
     }
   }
@@ -307,7 +311,7 @@ final class Leadership {
 
   private void send(MemberId member, Progress progress, List<Entry> entries) {
     long prevIndex = progress.nextIndex() - 1;
-    progress.commitSent = state.commitIndex();
+    progress.sentCommitIndex = state.commitIndex();
     state.outbox.send(
         new RaftMessage.AppendEntries(
             state.headerTo(member),
@@ -329,9 +333,10 @@ final class Leadership {
     reads.answerApplied(state);
   }
 
-  /// The index up to where entries must stay for snapshots under way: what follows such a snapshot
-  /// would be gone when it arrives, and the next one be sent, and so on.
-  long neededBase() {
+  /// The index after which the log must keep its entries for the snapshots that are being sent.
+  /// Otherwise the entries after a snapshot would be compacted before it arrives, and the follower
+  /// would need one snapshot after another.
+  long baseIndexForSnapshots() {
     long needed = Long.MAX_VALUE;
     for (Progress progress : peers.values()) {
       SnapshotSending sending = progress.sending();
@@ -342,15 +347,16 @@ final class Leadership {
     return needed;
   }
 
-  // ---- its end
+  // ---- stepping down
 
-  /// A leader that removed itself leaves when that is committed (Raft thesis §4.2.2).
+  /// Whether this leader's own removal is committed and applied, so that it must step down (Raft
+  /// thesis §4.2.2).
   boolean isRemoved() {
     return !state.membership().isVoter(state.self)
         && state.memberships.currentIndex() <= state.appliedIndex();
   }
 
-  /// Lets the voter that has most begin an election at once.
+  /// Tells the voter with the highest match index to start an election at once.
   void handOver() {
     MemberId best = null;
     long bestMatch = -1;
@@ -366,16 +372,17 @@ final class Leadership {
     }
   }
 
-  /// Answers everyone. What is in the log may be committed by the next leader.
+  /// Completes all pending proposals and reads. The outcome of a proposal is unknown, because the
+  /// next leader may still commit its entry.
   ///
-  /// @return the transfer that is still to be answered, if any
+  /// @return the leadership transfer that still needs a response, if any
   @Nullable Transfer end(Outcome.Reason readReason, @Nullable MemberId leader) {
     proposals.answerUnknown(state.outbox);
     reads.refuseAll(state, readReason, leader);
     return transfer;
   }
 
-  // ---- parts
+  // ---- helpers
 
   private long append(Entry.Kind kind, Payload payload) {
     Entry entry = new Entry(state.log.lastIndex() + 1, state.term(), kind, payload);
@@ -384,7 +391,7 @@ final class Leadership {
     return entry.index();
   }
 
-  private void followMembership() {
+  private void updatePeers() {
     Membership membership = state.membership();
     peers.keySet().removeIf(member -> !membership.isMember(member));
     for (MemberId member : membership.members()) {
@@ -394,7 +401,7 @@ final class Leadership {
     }
   }
 
-  /// What is known of a member, or null; only to be looked at.
+  /// The progress of a member, or null. The caller must not modify it.
   @Nullable Progress progress(MemberId member) {
     return peers.get(member);
   }

@@ -6,19 +6,21 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The effects of a step, and what waits for the disk. One batch is written at a time; the next one
-/// gathers meanwhile. What depends on the disk waits for the youngest batch there was when it came
-/// up, so it leaves in the order in which it came up, and never before what it promises is durable.
+/// Collects the effects of a step, and holds back those that must wait for the disk.
+///
+/// One batch is written at a time, while the next one accumulates. A held-back message or vote
+/// waits for the newest batch that existed when it was added. Messages are therefore released in
+/// the order in which they were added, and never before the state that they promise is durable.
 final class Outbox {
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
   private List<RaftEffect> effects = new ArrayList<>();
-  private List<DurableEvent> gathered = new ArrayList<>();
-  private long gatheredPrevIndex;
-  private List<Entry> gatheredEntries = new ArrayList<>();
+  private List<DurableEvent> nextBatch = new ArrayList<>();
+  private long nextPrevIndex;
+  private List<Entry> nextEntries = new ArrayList<>();
   private long batchId;
   private boolean isWriting;
 
-  /// Something that waits for the disk.
+  /// An action that waits until a batch is durable.
   sealed interface Dependent {
     record Message(RaftMessage message) implements Dependent {}
 
@@ -45,50 +47,49 @@ final class Outbox {
 
   void persist(DurableEvent event) {
     if (event instanceof DurableEvent.Appended appended) {
-      gather(appended);
+      addEntries(appended);
       return;
     }
     closeEntries();
     if (event instanceof DurableEvent.HardState
-        && !gathered.isEmpty()
-        && gathered.getLast() instanceof DurableEvent.HardState) {
-      gathered.removeLast(); // One write: the later one is the truth.
+        && !nextBatch.isEmpty()
+        && nextBatch.getLast() instanceof DurableEvent.HardState) {
+      nextBatch.removeLast(); // The batch is atomic, so only the later term and vote matter.
     }
-    gathered.add(event);
+    nextBatch.add(event);
   }
 
-  private void gather(DurableEvent.Appended appended) {
-    if (gatheredEntries.isEmpty()
-        || appended.prevIndex() != gatheredPrevIndex + gatheredEntries.size()) {
+  private void addEntries(DurableEvent.Appended appended) {
+    if (nextEntries.isEmpty() || appended.prevIndex() != nextPrevIndex + nextEntries.size()) {
       closeEntries();
-      gatheredPrevIndex = appended.prevIndex();
+      nextPrevIndex = appended.prevIndex();
     }
-    gatheredEntries.addAll(appended.entries());
+    nextEntries.addAll(appended.entries());
   }
 
   private void closeEntries() {
-    if (!gatheredEntries.isEmpty()) {
-      gathered.add(new DurableEvent.Appended(gatheredPrevIndex, gatheredEntries));
-      gatheredEntries = new ArrayList<>();
+    if (!nextEntries.isEmpty()) {
+      nextBatch.add(new DurableEvent.Appended(nextPrevIndex, nextEntries));
+      nextEntries = new ArrayList<>();
     }
   }
 
-  private boolean hasGathered() {
-    return !gathered.isEmpty() || !gatheredEntries.isEmpty();
+  private boolean hasNextBatch() {
+    return !nextBatch.isEmpty() || !nextEntries.isEmpty();
   }
 
-  /// Whether something is not durable yet.
-  boolean isBehind() {
-    return isWriting || hasGathered();
+  /// Whether any change is not yet durable.
+  boolean hasPendingWrites() {
+    return isWriting || hasNextBatch();
   }
 
-  /// Sends when everything that was to be persisted before is durable.
+  /// Sends a message once all changes that were persisted before this call are durable.
   void sendWhenDurable(RaftMessage message) {
-    if (!isBehind()) {
+    if (!hasPendingWrites()) {
       send(message);
       return;
     }
-    Waiting added = new Waiting(youngestBatch(), new Dependent.Message(message));
+    Waiting added = new Waiting(newestBatchId(), new Dependent.Message(message));
     if (!waiting.isEmpty() && isReplacedBy(waiting.getLast(), added)) {
       waiting.removeLast();
     }
@@ -96,14 +97,15 @@ final class Outbox {
   }
 
   void whenDurable(Dependent dependent) {
-    waiting.add(new Waiting(youngestBatch(), dependent));
+    waiting.add(new Waiting(newestBatchId(), dependent));
   }
 
-  private long youngestBatch() {
-    return hasGathered() ? batchId + 1 : batchId;
+  private long newestBatchId() {
+    return hasNextBatch() ? batchId + 1 : batchId;
   }
 
-  /// Acks are cumulative: a slow disk must not let them pile up.
+  /// Whether the newer ack makes the older one redundant. Acks are cumulative, and replacing them
+  /// keeps them from piling up behind a slow disk.
   private static boolean isReplacedBy(Waiting older, Waiting newer) {
     return older.batchId() == newer.batchId()
         && older.dependent() instanceof Dependent.Message(RaftMessage.AppendAck before)
@@ -112,7 +114,7 @@ final class Outbox {
         && before.matchIndex() <= after.matchIndex();
   }
 
-  /// A batch is durable: returns what waited for it, in order.
+  /// Records that a batch is durable, and returns the actions that waited for it, in order.
   List<Dependent> persisted(long id) {
     if (!isWriting || id != batchId) {
       throw new BrokenInvariant(
@@ -126,19 +128,19 @@ final class Outbox {
     return released;
   }
 
-  /// Ends a step: begins the next write when none is under way, and hands the effects out.
+  /// Ends a step: starts the next write unless one is in progress, and returns the effects.
   List<RaftEffect> drain(RaftLog log) {
-    if (!isWriting && hasGathered()) {
+    if (!isWriting && hasNextBatch()) {
       closeEntries();
-      effects.add(new RaftEffect.Persist(++batchId, gathered));
-      gathered = new ArrayList<>();
+      effects.add(new RaftEffect.Persist(++batchId, nextBatch));
+      nextBatch = new ArrayList<>();
       isWriting = true;
       log.writeBegins();
     }
     return drain();
   }
 
-  /// Hands the effects out and begins nothing.
+  /// Returns the effects without starting a write.
   List<RaftEffect> drain() {
     List<RaftEffect> drained = effects;
     effects = new ArrayList<>();

@@ -4,18 +4,15 @@ import io.floe.consensus.BrokenInvariant;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/// What a leader knows of one other member.
+/// The leader's view of the replication to one other member.
 ///
-/// ```
-///            ack                 next entry was compacted
-///   PROBE ────────▶ REPLICATE ─┐ ┌────────────────────────▶ SNAPSHOT
-///     ▲ ◀──────────────────────┴─┘                              │
-///     │   reject                         ack at or behind it    │
-///     └─────────────────────────────────────────────────────────┘
-/// ```
-///
-/// In PROBE one message at a time looks for the place where the logs agree; in REPLICATE messages
-/// are sent ahead of their acks, bounded; in SNAPSHOT chunks are sent.
+/// In PROBE the leader sends one append at a time, to find the last index at which the logs match.
+/// In REPLICATE it pipelines a bounded number of appends ahead of their acks. In SNAPSHOT it sends
+/// the chunks of a snapshot. The transitions are:
+/// - PROBE to REPLICATE: the member acknowledges an append.
+/// - REPLICATE to PROBE: the member rejects an append.
+/// - PROBE or REPLICATE to SNAPSHOT: the next entry to send has been compacted.
+/// - SNAPSHOT to PROBE: an ack reaches the snapshot's last index or the log's base index.
 ///
 /// Invariant: `matchIndex < nextIndex`. Source: Raft thesis §3.5, §10.2.1 (pipelining).
 final class Progress {
@@ -25,26 +22,28 @@ final class Progress {
     SNAPSHOT
   }
 
+  /// An append that was sent and is not yet acknowledged.
   private record Flight(long lastIndex, int bytes) {}
 
-  private final ArrayDeque<Flight> flights = new ArrayDeque<>();
-  private long flightBytes;
+  private final ArrayDeque<Flight> inflight = new ArrayDeque<>();
+  private long inflightBytes;
   private State state = State.PROBE;
   private long matchIndex;
   private long nextIndex;
   private @Nullable SnapshotSending sending;
 
-  /// A probe is under way.
+  /// Whether a probe is in flight.
   boolean isProbeSent;
 
-  /// The member was heard from since the last check of the quorum.
+  /// Whether the member has responded since the last quorum check.
   boolean isActive;
 
-  /// The member answered a heartbeat and has not acked everything: a message may be lost.
-  boolean isPingDue;
+  /// Whether the member has responded to a heartbeat without having acknowledged every entry. An
+  /// append or its ack may have been lost.
+  boolean isEmptyAppendDue;
 
   long ackedRound;
-  long commitSent;
+  long sentCommitIndex;
 
   Progress(long nextIndex) {
     this.nextIndex = nextIndex;
@@ -67,27 +66,27 @@ final class Progress {
   }
 
   boolean hasRoom(RaftSettings settings) {
-    return flights.size() < settings.appendsInFlightMax()
-        && flightBytes < settings.appendBytesInFlightMax();
+    return inflight.size() < settings.appendsInFlightMax()
+        && inflightBytes < settings.appendBytesInFlightMax();
   }
 
   void sent(long lastIndex, int bytes) {
-    flights.add(new Flight(lastIndex, bytes));
-    flightBytes += bytes;
+    inflight.add(new Flight(lastIndex, bytes));
+    inflightBytes += bytes;
     nextIndex = lastIndex + 1;
   }
 
-  /// The member has everything up to `index`.
+  /// Records that the member's log matches the leader's up to `index`.
   ///
-  /// @param baseIndex of the leader's log
+  /// @param baseIndex the base index of the leader's log
   void acked(long index, long baseIndex) {
-    boolean isNews = index > matchIndex;
-    if (isNews) {
+    boolean hasAdvanced = index > matchIndex;
+    if (hasAdvanced) {
       matchIndex = index;
       nextIndex = Math.max(nextIndex, index + 1);
     }
-    while (!flights.isEmpty() && flights.getFirst().lastIndex() <= matchIndex) {
-      flightBytes -= flights.removeFirst().bytes();
+    while (!inflight.isEmpty() && inflight.getFirst().lastIndex() <= matchIndex) {
+      inflightBytes -= inflight.removeFirst().bytes();
     }
     switch (state) {
       case PROBE -> {
@@ -96,7 +95,7 @@ final class Progress {
         }
       }
       case SNAPSHOT -> {
-        // The window may have left the snapshot behind: then the next one follows.
+        // If the log has since been compacted past this snapshot, the leader sends the next one.
         boolean isInstalled = sending != null && matchIndex >= sending.snapshot.lastIndex();
         if (isInstalled || matchIndex >= baseIndex) {
           become(State.PROBE, matchIndex + 1);
@@ -107,27 +106,27 @@ final class Progress {
     check();
   }
 
-  /// Says where the logs may agree, after the member refused entries behind `prevIndex`.
+  /// Moves the next index back after the member has rejected the entries that follow `prevIndex`.
   void rejected(long prevIndex, long conflictTerm, long conflictIndex, RaftLog log) {
     switch (state) {
       case SNAPSHOT -> {}
       case REPLICATE -> {
         if (prevIndex > matchIndex) {
-          become(State.PROBE, candidateNext(prevIndex, conflictTerm, conflictIndex, log));
+          become(State.PROBE, nextProbeIndex(prevIndex, conflictTerm, conflictIndex, log));
         }
       }
       case PROBE -> {
         if (prevIndex == nextIndex - 1) {
-          become(State.PROBE, candidateNext(prevIndex, conflictTerm, conflictIndex, log));
+          become(State.PROBE, nextProbeIndex(prevIndex, conflictTerm, conflictIndex, log));
         }
       }
     }
     check();
   }
 
-  /// Skips whole terms (Raft paper §5.3, end): in the member's run of entries of one term only
-  /// those can agree that have that term here as well.
-  private long candidateNext(long prevIndex, long conflictTerm, long conflictIndex, RaftLog log) {
+  /// The next index to probe, skipping whole terms (Raft paper §5.3, end). Of the member's entries
+  /// of the conflicting term, only those can match that have the same term in the leader's log.
+  private long nextProbeIndex(long prevIndex, long conflictTerm, long conflictIndex, RaftLog log) {
     long next = Math.min(conflictIndex, prevIndex);
     if (conflictTerm > 0) {
       long last = log.lastIndexWithTermAtMost(conflictTerm, prevIndex - 1, next - 1);
@@ -146,8 +145,8 @@ final class Progress {
   private void become(State to, long next) {
     state = to;
     nextIndex = next;
-    flights.clear();
-    flightBytes = 0;
+    inflight.clear();
+    inflightBytes = 0;
     isProbeSent = false;
     sending = null;
   }
@@ -160,6 +159,6 @@ final class Progress {
 
   @Override
   public String toString() {
-    return state + ", match " + matchIndex + ", next " + nextIndex + ", in flight " + flights;
+    return state + ", match " + matchIndex + ", next " + nextIndex + ", in flight " + inflight;
   }
 }

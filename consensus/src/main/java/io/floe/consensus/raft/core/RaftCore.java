@@ -6,27 +6,36 @@ import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// One member of a Raft group: elections with pre-vote and check-quorum, replication, read index,
-/// transfer, snapshots, membership one member at a time, observers.
+/// One member of a Raft group. It implements elections with pre-vote and check-quorum, log
+/// replication, read index, leadership transfer, snapshots, single-member configuration changes and
+/// observers.
 ///
-/// The host feeds events to [#step] and carries the effects out in their order (see [RaftEffect]).
-/// Memory runs ahead of the disk: a step never waits. What a disk must hold first (votes, acks, the
-/// leader's own match index, applied entries) is held back until [RaftEvent.Persisted]; everything
-/// else (heartbeats and their acks, a leader's entries) goes at once, so a slow disk costs nobody
-/// the office.
+/// The host passes events to [#step] and executes the returned effects in order (see [RaftEffect]).
+/// A step never waits for the disk, so the state in memory is ahead of the durable state. Votes,
+/// append acks, the leader's own match index and the application of entries need durable state, and
+/// wait for [RaftEvent.Persisted]. Heartbeats, heartbeat acks and the leader's entries are sent at
+/// once, so a slow disk does not make a leader lose its leadership.
 ///
-/// What it holds to, always checked where it is cheap (`BrokenInvariant`), and by the simulator
-/// after every step: R1 terms never fall · R2 one vote in a term · R3 one leader in a term · R4 log
-/// matching · R5 committed entries stay · R6 the commit index never goes back · R7 a snapshot
-/// covers only what was applied · R8 the window is dense · R9 one batch is written at a time · R10
-/// what a leader knows of a member is below what it sends next.
+/// The simulator runs its own checks after every step. The core checks these invariants wherever
+/// that is cheap:
+/// - R1: the term never decreases.
+/// - R2: a member casts one vote per term.
+/// - R3: a term has at most one leader.
+/// - R4: logs with the same index and term agree up to that index (log matching).
+/// - R5: committed entries are never removed.
+/// - R6: the commit index never decreases.
+/// - R7: a snapshot covers only applied entries.
+/// - R8: the log in memory has no gaps.
+/// - R9: one batch is written at a time.
+/// - R10: a member's match index is below its next index.
 ///
-/// Begin: `new RaftCore(…, durable state as read, …)`, carry out [#start()], then step. When a
-/// persist fails: [RaftEvent.Stop], read the log again, a new core.
+/// The host creates the core from the durable state that it has read, executes the effects of
+/// [#start()], and then calls [#step]. If a write fails, the host passes [RaftEvent.Stop], reads
+/// the log again and creates a new core.
 ///
-/// Units: indexes and terms count from 1; time is in ticks. Thread-safety: none. Errors:
-/// [io.floe.consensus.BrokenInvariant] when an event cannot be true; the node must stop. Source:
-/// Raft paper, Raft thesis; `docs/internals/raft.md`.
+/// Units: indexes and terms start at 1; time is in ticks. Thread-safety: none. Errors:
+/// [io.floe.consensus.BrokenInvariant] if an event violates an invariant; the node must then stop.
+/// Source: Raft paper, Raft thesis; `docs/internals/raft.md`.
 public final class RaftCore {
   private final RaftState state;
   private final RaftTrace trace;
@@ -38,25 +47,28 @@ public final class RaftCore {
   private @Nullable Leadership leadership;
   private @Nullable SnapshotAssembly assembly;
 
-  /// A transfer that this node gave its office up for and whose new leader it does not know yet.
-  private @Nullable Transfer leaving;
+  /// The leadership transfer that was in progress when this member stepped down, until the new
+  /// leader is known.
+  private @Nullable Transfer pendingTransfer;
 
-  /// Set from a crash signal for the leader until the term ends or the leader is heard again.
+  /// Set from a crash signal for the leader until the term ends or a message from the leader is
+  /// accepted again.
   private @Nullable Suspicion suspicion;
 
-  /// The last pre-vote that the lease suppressed. Its sender may have had a crash signal first.
+  /// The last pre-vote request that was ignored because of the leader's lease. Its sender may have
+  /// received a crash signal before this member did.
   private RaftMessage.@Nullable RequestVote ignoredPreVote;
 
-  private int ignoredElapsed;
+  private int ignoredPreVoteElapsed;
   private int electionElapsed;
   private int electionTimeout;
   private boolean isStopped;
-  private RaftEffect.@Nullable LeadershipChanged announced;
+  private RaftEffect.@Nullable LeadershipChanged lastAnnounced;
 
-  /// Begins a member where its disk ended.
+  /// Creates a member from its durable state.
   ///
-  /// @param durable what was read from disk; copied
-  /// @param seed for timeouts and names; another one for every life of a node
+  /// @param durable the state that was read from disk; the core copies it
+  /// @param seed for random timeouts and read ids; must differ for each incarnation of a node
   public RaftCore(
       GroupId group,
       MemberId self,
@@ -67,7 +79,7 @@ public final class RaftCore {
     this(group, self, settings, durable, seed, trace, SafetyRules.RAFT);
   }
 
-  /// The same with other rules: only for simulators that plant bugs.
+  /// Creates a member with other safety rules. Only simulators that plant bugs use this.
   public RaftCore(
       GroupId group,
       MemberId self,
@@ -80,22 +92,22 @@ public final class RaftCore {
     this.trace = trace;
     draws = new Draws(seed);
     forwardedReads = new ForwardedReads(draws);
-    drawElectionTimeout();
+    resetElectionTimeout();
   }
 
-  /// The first effects: the snapshot to restore, the membership and the role.
+  /// Returns the initial effects: the snapshot to restore, the membership and the role.
   public List<RaftEffect> start() {
     state.outbox.add(new RaftEffect.Restore(state.log.snapshot()));
     state.announceMembership();
-    return finish();
+    return endStep();
   }
 
-  /// Takes one event and says what is to be done, in order.
+  /// Handles one event and returns the effects to execute, in order.
   public List<RaftEffect> step(RaftEvent event) {
     return step(List.of(event));
   }
 
-  /// Takes events that came together: what they cause is sent in fewer, larger messages.
+  /// Handles several events in one step, which results in fewer and larger messages.
   public List<RaftEffect> step(List<? extends RaftEvent> events) {
     for (RaftEvent event : events) {
       if (isStopped) {
@@ -104,7 +116,7 @@ public final class RaftCore {
         handle(event);
       }
     }
-    return finish();
+    return endStep();
   }
 
   private void handle(RaftEvent event) {
@@ -154,7 +166,7 @@ public final class RaftCore {
   }
 
   private void read(long token) {
-    if (openReads() >= state.settings.readsMax()) {
+    if (pendingReads() >= state.settings.readsMax()) {
       state.outbox.refuse(token, Outcome.Reason.BUSY, leader);
     } else if (leadership != null) {
       leadership.read(new ReadIndex.Asker.Own(token));
@@ -165,8 +177,8 @@ public final class RaftCore {
     }
   }
 
-  private int openReads() {
-    return forwardedReads.size() + (leadership == null ? 0 : leadership.openReads());
+  private int pendingReads() {
+    return forwardedReads.size() + (leadership == null ? 0 : leadership.pendingReads());
   }
 
   private void refuseNotLeader(long token) {
@@ -194,16 +206,17 @@ public final class RaftCore {
 
   private void snapshotTaken(long index, Payload data) {
     if (index <= state.log.snapshot().lastIndex()) {
-      return; // A leader's snapshot overtook it.
+      return; // A snapshot from the leader has superseded this one.
     }
     state.check(
         index <= state.appliedIndex(), "R7 snapshot", "of " + index + ", which was not applied");
     RaftSettings settings = state.settings;
     long base = state.log.baseForTail(index, settings.tailEntriesMax(), settings.tailBytesMax());
     if (leadership != null) {
-      // Bounded all the same: one that is too slow is sent the next snapshot.
+      // Keep the entries after snapshots that are being sent, up to a limit. A follower that is too
+      // slow for that limit is sent the next snapshot.
       long tailMax = 10L * settings.tailEntriesMax();
-      long needed = Math.max(leadership.neededBase(), index - tailMax);
+      long needed = Math.max(leadership.baseIndexForSnapshots(), index - tailMax);
       base = Math.max(state.log.baseIndex(), Math.min(base, needed));
     }
     Snapshot snapshot =
@@ -214,15 +227,15 @@ public final class RaftCore {
 
   private void stop() {
     if (leadership != null) {
-      Transfer open = leadership.end(Outcome.Reason.STOPPED, null);
-      if (open != null) {
-        open.failed(Outcome.Reason.STOPPED, null, state.outbox);
+      Transfer transfer = leadership.end(Outcome.Reason.STOPPED, null);
+      if (transfer != null) {
+        transfer.failed(Outcome.Reason.STOPPED, null, state.outbox);
       }
       leadership = null;
     }
-    if (leaving != null) {
-      leaving.failed(Outcome.Reason.STOPPED, null, state.outbox);
-      leaving = null;
+    if (pendingTransfer != null) {
+      pendingTransfer.failed(Outcome.Reason.STOPPED, null, state.outbox);
+      pendingTransfer = null;
     }
     forwardedReads.stop(state);
     role = RaftRole.FOLLOWER;
@@ -230,22 +243,22 @@ public final class RaftCore {
     isStopped = true;
   }
 
-  // ---- time
+  // ---- timeouts
 
   private void tick() {
     electionElapsed++;
     forwardedReads.tick(state);
-    if (ignoredPreVote != null && ++ignoredElapsed > state.settings.heartbeatTicks()) {
+    if (ignoredPreVote != null && ++ignoredPreVoteElapsed > state.settings.heartbeatTicks()) {
       ignoredPreVote = null;
     }
-    if (leaving != null && leaving.tick(2 * state.settings.electionTicks())) {
-      leaving.failed(Outcome.Reason.TIMED_OUT, leader, state.outbox);
-      leaving = null;
+    if (pendingTransfer != null && pendingTransfer.tick(2 * state.settings.electionTicks())) {
+      pendingTransfer.failed(Outcome.Reason.TIMED_OUT, leader, state.outbox);
+      pendingTransfer = null;
     }
     if (leadership != null) {
-      String loss = leadership.tick();
-      if (loss != null) {
-        becomeFollower(state.term(), null, loss);
+      String stepDownReason = leadership.tick();
+      if (stepDownReason != null) {
+        becomeFollower(state.term(), null, stepDownReason);
       }
     } else if (electionElapsed >= electionTimeout && mayCampaign()) {
       suspicion = null;
@@ -271,7 +284,7 @@ public final class RaftCore {
     RaftMessage.RequestVote ignored = ignoredPreVote;
     ignoredPreVote = null;
     if (ignored != null) {
-      requestedVote(ignored);
+      handleVoteRequest(ignored);
     }
     campaignInTurn();
   }
@@ -282,22 +295,24 @@ public final class RaftCore {
     }
   }
 
-  /// A voter campaigns until it knows that its removal is committed (Raft thesis §4.2.2). The
-  /// voters that lack that entry may need its vote, which it refuses them because its log is
-  /// longer. It counts votes by the new membership, so its own does not count.
+  /// Whether this member may start an election. A removed voter campaigns until it knows that its
+  /// removal is committed (Raft thesis §4.2.2): the voters that lack that entry may need its vote,
+  /// and it refuses them because its log is longer. It counts votes by the new membership, so its
+  /// own vote does not count.
   private boolean mayCampaign() {
     return state.membership().isVoter(state.self)
         || (!isMembershipCommitted() && state.memberships.previous().isVoter(state.self));
   }
 
-  private void drawElectionTimeout() {
+  private void resetElectionTimeout() {
     electionElapsed = 0;
     electionTimeout = state.settings.electionTicks() + draws.below(state.settings.electionTicks());
   }
 
-  /// Voters do not listen to candidates while they hear from a leader (Raft thesis §4.2.3). A
-  /// leader hears from itself; it knows by its check of the quorum when it is none any more.
-  private boolean hearsFromLeader() {
+  /// Whether the leader's lease holds. A voter ignores candidates while it receives messages from a
+  /// leader (Raft thesis §4.2.3). On the leader itself the lease holds until it steps down, which
+  /// check-quorum forces when it loses its quorum.
+  private boolean hasLeaderLease() {
     return leader != null
         && suspicion == null
         && (leadership != null || electionElapsed < state.settings.electionTicks());
@@ -312,9 +327,9 @@ public final class RaftCore {
       suspicion = null;
     }
     leader = newLeader;
-    if (leaving != null && newLeader != null) {
-      leaving.succeeded(newLeader, state.outbox);
-      leaving = null;
+    if (pendingTransfer != null && newLeader != null) {
+      pendingTransfer.succeeded(newLeader, state.outbox);
+      pendingTransfer = null;
     }
     forwardedReads.leaderIs(newLeader, state);
     trace(action, reason);
@@ -325,17 +340,17 @@ public final class RaftCore {
       state.enterTerm(term);
     }
     if (leadership != null) {
-      leaving = leadership.end(Outcome.Reason.NOT_LEADER, newLeader);
+      pendingTransfer = leadership.end(Outcome.Reason.NOT_LEADER, newLeader);
       leadership = null;
     }
-    drawElectionTimeout();
+    resetElectionTimeout();
     become(RaftRole.FOLLOWER, newLeader, RaftTrace.Action.BECOME_FOLLOWER, reason);
   }
 
-  /// Asks who would vote, without a new term: a member that was cut off, or removed, does not
-  /// disturb a leader (Raft thesis §9.6).
+  /// Starts a pre-vote. The term does not increase, so a partitioned or removed member does not
+  /// disrupt the leader (Raft thesis §9.6).
   private void becomePreCandidate(String reason) {
-    drawElectionTimeout();
+    resetElectionTimeout();
     become(RaftRole.PRE_CANDIDATE, null, RaftTrace.Action.BECOME_PRE_CANDIDATE, reason);
     votes.clear();
     votes.add(state.self);
@@ -349,7 +364,7 @@ public final class RaftCore {
   }
 
   private void becomeCandidate(boolean isTransfer, String reason) {
-    drawElectionTimeout();
+    resetElectionTimeout();
     state.enterTerm(state.term() + 1);
     state.voteFor(state.self);
     become(RaftRole.CANDIDATE, null, RaftTrace.Action.BECOME_CANDIDATE, reason);
@@ -361,9 +376,9 @@ public final class RaftCore {
   }
 
   private void becomeLeader() {
-    drawElectionTimeout();
+    resetElectionTimeout();
     assembly = null;
-    // The leadership is there before anyone looks: the trace shows a leader with its first entry.
+    // Set before the trace event, so that the trace shows the leader with its first entry.
     leadership = new Leadership(state);
     become(RaftRole.LEADER, state.self, RaftTrace.Action.BECOME_LEADER, "votes of " + votes);
   }
@@ -393,7 +408,7 @@ public final class RaftCore {
         header, isPreVote, isTransfer, state.log.lastIndex(), state.log.lastTerm());
   }
 
-  // ---- the disk
+  // ---- persistence
 
   private void persisted(long batchId) {
     List<Outbox.Dependent> released = state.outbox.persisted(batchId);
@@ -401,24 +416,25 @@ public final class RaftCore {
     for (Outbox.Dependent dependent : released) {
       switch (dependent) {
         case Outbox.Dependent.Message(RaftMessage message) -> {
-          // The same batch may have begun a later term and cut off what an ack of the earlier one
-          // speaks of.
-          if (message.header().term() == state.term() && !isAskedInVain(message)) {
+          // Drop a message of an earlier term. The same batch may have started a later term and
+          // truncated the entries that an ack of the earlier term refers to.
+          if (message.header().term() == state.term() && !isObsoleteVoteRequest(message)) {
             state.outbox.send(message);
           }
         }
-        case Outbox.Dependent.OwnVote(long term) -> ownVote(term);
+        case Outbox.Dependent.OwnVote(long term) -> ownVotePersisted(term);
       }
     }
   }
 
-  /// Who heard from the leader of its term, or gave up, while its vote was being written, asks
-  /// nobody to spend a vote on it.
-  private boolean isAskedInVain(RaftMessage message) {
+  /// Whether this is a vote request of a member that is no longer a candidate, because it found the
+  /// term's leader or gave up while its own vote was being written. Sending the request would waste
+  /// the receiver's vote.
+  private boolean isObsoleteVoteRequest(RaftMessage message) {
     return message instanceof RaftMessage.RequestVote && role != RaftRole.CANDIDATE;
   }
 
-  private void ownVote(long term) {
+  private void ownVotePersisted(long term) {
     if (role == RaftRole.CANDIDATE && term == state.term()) {
       votes.add(state.self);
       if (hasQuorumOfVotes()) {
@@ -434,29 +450,31 @@ public final class RaftCore {
     if (!header.group().equals(state.group)
         || !state.rules.isAddressedTo(header.to(), state.self)
         || header.from().equals(state.self)) {
-      return; // Of another cluster, or for another life of this node.
+      return; // For another group or incarnation, or sent by this member itself.
     }
     if (suspicion != null && suspicion.isOf(header.from())) {
       if (suspicion.isRecent()) {
-        return; // One of its last messages would renew the lease for a whole election timeout.
+        // The leader may have sent this message before it crashed. Accepting it would renew the
+        // lease for a whole election timeout.
+        return;
       }
       suspicion = null;
     }
     switch (message) {
-      case RaftMessage.RequestVote m -> requestedVote(m);
-      case RaftMessage.Vote m -> voted(m);
+      case RaftMessage.RequestVote m -> handleVoteRequest(m);
+      case RaftMessage.Vote m -> handleVote(m);
       case RaftMessage.AppendEntries m -> {
-        if (isFromLeader(header)) {
+        if (acceptLeader(header)) {
           appendEntries(m);
         }
       }
       case RaftMessage.Heartbeat m -> {
-        if (isFromLeader(header)) {
+        if (acceptLeader(header)) {
           heartbeat(m);
         }
       }
       case RaftMessage.InstallSnapshot m -> {
-        if (isFromLeader(header)) {
+        if (acceptLeader(header)) {
           installSnapshot(m);
         }
       }
@@ -485,35 +503,35 @@ public final class RaftCore {
           leadership.snapshotProgressed(progress, m);
         }
       }
-      case RaftMessage.ReadRequest m -> readRequested(m);
+      case RaftMessage.ReadRequest m -> handleReadRequest(m);
       case RaftMessage.ReadReply m -> forwardedReads.replied(m, state, leader);
     }
   }
 
-  private void requestedVote(RaftMessage.RequestVote request) {
+  private void handleVoteRequest(RaftMessage.RequestVote request) {
     MemberId candidate = request.header().from();
     long term = request.header().term();
-    if (!request.isTransfer() && hearsFromLeader()) {
+    if (!request.isTransfer() && hasLeaderLease()) {
       if (request.isPreVote()) {
         ignoredPreVote = request;
-        ignoredElapsed = 0;
+        ignoredPreVoteElapsed = 0;
       }
       return;
     }
     if (term < state.term()) {
-      answerVote(request, state.term(), false);
+      sendVoteResponse(request, state.term(), false);
       return;
     }
     boolean isUpToDate =
         state.rules.isUpToDate(
             request.lastIndex(), request.lastTerm(), state.log.lastIndex(), state.log.lastTerm());
     if (request.isPreVote()) {
-      boolean isBetterHere = !isUpToDate || winsTie(request);
-      boolean isGranted = term > state.term() && !isBetterHere;
-      answerVote(request, isGranted ? term : state.term(), isGranted);
+      boolean isSelfBetterCandidate = !isUpToDate || winsTie(request);
+      boolean isGranted = term > state.term() && !isSelfBetterCandidate;
+      sendVoteResponse(request, isGranted ? term : state.term(), isGranted);
       if (suspicion != null && isGranted) {
         suspicion.granted();
-      } else if (suspicion != null && isBetterHere) {
+      } else if (suspicion != null && isSelfBetterCandidate) {
         suspicion.refused();
         campaignInTurn();
       }
@@ -523,18 +541,18 @@ public final class RaftCore {
       becomeFollower(term, null, "candidate " + candidate);
     }
     if (!isUpToDate || leader != null || !state.rules.mayVoteFor(candidate, state.votedFor())) {
-      answerVote(request, term, false);
+      sendVoteResponse(request, term, false);
       return;
     }
     state.voteFor(candidate);
-    drawElectionTimeout();
+    resetElectionTimeout();
     trace(RaftTrace.Action.GRANT_VOTE, "for " + candidate);
     state.outbox.sendWhenDurable(vote(request, term, true));
   }
 
-  /// After a crash signal the pre-votes of two voters cross whenever a message takes longer than a
-  /// turn. If each granted the other's, they would split the vote. With equal logs the lower id
-  /// wins.
+  /// Whether this member wins against a pre-candidate with an equal log; the lower id wins. After a
+  /// crash signal, the pre-vote requests of two voters cross whenever a message takes longer than a
+  /// turn. If each voter granted the other's request, they would split the vote.
   private boolean winsTie(RaftMessage.RequestVote request) {
     return suspicion != null
         && !suspicion.hasYielded()
@@ -544,8 +562,8 @@ public final class RaftCore {
         && state.self.compareTo(request.header().from()) < 0;
   }
 
-  private void answerVote(RaftMessage.RequestVote request, long term, boolean isGranted) {
-    // A refusal and a pre-vote promise nothing.
+  private void sendVoteResponse(RaftMessage.RequestVote request, long term, boolean isGranted) {
+    // A refusal or a pre-vote promises nothing, so it need not wait for the disk.
     state.outbox.send(vote(request, term, isGranted));
   }
 
@@ -555,10 +573,10 @@ public final class RaftCore {
     return new RaftMessage.Vote(header, request.isPreVote(), isGranted);
   }
 
-  private void voted(RaftMessage.Vote vote) {
+  private void handleVote(RaftMessage.Vote vote) {
     RaftMessage.Header header = vote.header();
-    boolean isForPreVote = vote.isPreVote() && vote.isGranted();
-    if (header.term() > state.term() && !isForPreVote) {
+    boolean isGrantedPreVote = vote.isPreVote() && vote.isGranted();
+    if (header.term() > state.term() && !isGrantedPreVote) {
       if (state.membership().isMember(header.from())) {
         becomeFollower(header.term(), null, "later term of " + header.from());
       }
@@ -582,10 +600,11 @@ public final class RaftCore {
     }
   }
 
-  /// Whether a leader's message is one of the present leader, whom this node follows from now on.
-  private boolean isFromLeader(RaftMessage.Header header) {
+  /// Returns whether the sender is the current leader. If so, this member follows it and resets its
+  /// election timer.
+  private boolean acceptLeader(RaftMessage.Header header) {
     if (header.term() < state.term()) {
-      // The old leader hears of the later term, even when this node cannot be elected.
+      // Tell the stale leader the newer term, even if this member cannot win an election.
       state.outbox.send(new RaftMessage.HeartbeatAck(state.headerTo(header.from()), 0));
       return false;
     }
@@ -602,7 +621,8 @@ public final class RaftCore {
     return true;
   }
 
-  /// What the leader knows of the sender of an answer; null when it is not for this tenure.
+  /// Returns the progress of a response's sender, or null if the response is not for the current
+  /// leadership. A newer term from a member makes this member a follower.
   private @Nullable Progress progressOf(RaftMessage.Header header) {
     if (header.term() > state.term()) {
       if (state.membership().isMember(header.from())) {
@@ -627,7 +647,7 @@ public final class RaftCore {
     List<Entry> entries = message.entries();
     long endIndex = message.prevIndex() + entries.size();
     if (message.prevIndex() < state.commitIndex()) {
-      // Committed entries are the leader's as well; only what comes after them is looked at.
+      // Committed entries match the leader's, so only the entries after them are compared.
       if (endIndex <= state.commitIndex()) {
         ack(from, state.commitIndex());
         return;
@@ -642,21 +662,21 @@ public final class RaftCore {
     ack(from, state.rules.matchIndex(endIndex, state.log.lastIndex()));
   }
 
-  /// Appends what is new. An entry that is there stays, with all behind it, unless it conflicts: a
-  /// late message must not cut off what a later one brought (Raft paper §5.3).
+  /// Appends the entries that the log lacks. The log is truncated only at a conflict, because a
+  /// delayed message must not remove entries that a later message added (Raft paper §5.3).
   private void accept(List<Entry> entries) {
-    int known = 0;
-    while (known < entries.size() && entries.get(known).index() <= state.log.lastIndex()) {
-      Entry entry = entries.get(known);
+    int existing = 0;
+    while (existing < entries.size() && entries.get(existing).index() <= state.log.lastIndex()) {
+      Entry entry = entries.get(existing);
       if (state.rules.isConflict(state.log.entry(entry.index()), entry)) {
         state.truncateAfter(entry.index() - 1);
         trace(RaftTrace.Action.TRUNCATE_CONFLICT, "after " + (entry.index() - 1));
         break;
       }
-      known++;
+      existing++;
     }
-    if (known < entries.size()) {
-      state.append(entries.subList(known, entries.size()));
+    if (existing < entries.size()) {
+      state.append(entries.subList(existing, entries.size()));
       trace(RaftTrace.Action.ACCEPT_ENTRIES, "");
     }
   }
@@ -670,7 +690,7 @@ public final class RaftCore {
     long conflictIndex = state.log.lastIndex() + 1;
     if (state.log.hasTerm(prevIndex)) {
       conflictTerm = state.log.term(prevIndex);
-      // Committed entries agree: there is no need to look before them.
+      // Committed entries match, so the leader need not probe below the commit index.
       conflictIndex = Math.max(state.log.firstIndexOfTermAt(prevIndex), state.commitIndex() + 1);
     }
     trace(RaftTrace.Action.REJECT_ENTRIES, "after " + prevIndex);
@@ -692,7 +712,7 @@ public final class RaftCore {
       return;
     }
     if (state.log.matches(chunk.lastIndex(), chunk.lastTerm())) {
-      // The entries are there; the snapshot only says that they are committed.
+      // The log already has these entries; the snapshot only shows that they are committed.
       assembly = null;
       commitTo(chunk.lastIndex());
       ack(from, chunk.lastIndex());
@@ -713,11 +733,11 @@ public final class RaftCore {
       return;
     }
     if (assembling.isWhole()) {
-      assembly = null; // Damaged on the way: from the beginning.
+      assembly = null; // The snapshot was corrupted in transit; request it from the start.
     }
-    int wanted = assembling.isWhole() ? 0 : assembling.nextOffset();
+    int nextOffset = assembling.isWhole() ? 0 : assembling.nextOffset();
     state.outbox.send(
-        new RaftMessage.SnapshotProgress(state.headerTo(from), chunk.lastIndex(), wanted));
+        new RaftMessage.SnapshotProgress(state.headerTo(from), chunk.lastIndex(), nextOffset));
   }
 
   private void timeoutNow(RaftMessage.TimeoutNow message) {
@@ -730,18 +750,18 @@ public final class RaftCore {
     }
   }
 
-  private void readRequested(RaftMessage.ReadRequest request) {
+  private void handleReadRequest(RaftMessage.ReadRequest request) {
     MemberId from = request.header().from();
-    if (leadership == null || openReads() >= state.settings.readsMax()) {
+    if (leadership == null || pendingReads() >= state.settings.readsMax()) {
       state.outbox.send(new RaftMessage.ReadReply(state.headerTo(from), request.readId(), 0));
     } else {
       leadership.read(new ReadIndex.Asker.Follower(from, request.readId()));
     }
   }
 
-  // ---- the end of a step
+  // ---- end of a step
 
-  private List<RaftEffect> finish() {
+  private List<RaftEffect> endStep() {
     if (isStopped) {
       return state.outbox.drain();
     }
@@ -766,17 +786,17 @@ public final class RaftCore {
   }
 
   private void announceLeadership() {
-    RaftEffect.LeadershipChanged last = announced;
+    RaftEffect.LeadershipChanged last = lastAnnounced;
     if (last == null
         || last.role() != role
         || last.term() != state.term()
         || !Objects.equals(last.leader(), leader)) {
-      announced = new RaftEffect.LeadershipChanged(role, state.term(), leader);
-      state.outbox.add(announced);
+      lastAnnounced = new RaftEffect.LeadershipChanged(role, state.term(), leader);
+      state.outbox.add(lastAnnounced);
     }
   }
 
-  /// What was refused did not happen.
+  /// Traces a request only if it appended an entry. A refused request leaves no trace event.
   private void traceAppend(long lastIndexBefore, RaftTrace.Action action, String detail) {
     if (lastIndex() > lastIndexBefore) {
       trace(action, detail);
@@ -787,7 +807,7 @@ public final class RaftCore {
     trace.happened(action, this, detail);
   }
 
-  // ---- to be looked at
+  // ---- accessors
 
   public MemberId self() {
     return state.self;
@@ -805,7 +825,7 @@ public final class RaftCore {
     return state.votedFor();
   }
 
-  /// The leader of the term, as far as it is known.
+  /// The leader of the current term, or null if it is unknown.
   public @Nullable MemberId leader() {
     return leader;
   }
@@ -823,12 +843,12 @@ public final class RaftCore {
     return state.appliedIndex();
   }
 
-  /// The end of the log in memory.
+  /// The last index of the log in memory.
   public long lastIndex() {
     return state.log.lastIndex();
   }
 
-  /// The end of what is known to be on disk.
+  /// The last index that is known to be durable.
   public long durableIndex() {
     return state.log.durableIndex();
   }
@@ -838,7 +858,7 @@ public final class RaftCore {
     return state.log.baseIndex();
   }
 
-  /// The latest snapshot, installed or taken.
+  /// The latest snapshot, whether received from a leader or taken locally.
   public Snapshot snapshot() {
     return state.log.snapshot();
   }
@@ -848,18 +868,18 @@ public final class RaftCore {
     return state.log.entry(index);
   }
 
-  /// The membership that holds, committed or not.
+  /// The membership in effect, which may be uncommitted.
   public Membership membership() {
     return state.membership();
   }
 
-  /// Whether that membership is committed.
+  /// Whether the membership in effect is committed.
   public boolean isMembershipCommitted() {
     return state.memberships.currentIndex() <= state.commitIndex();
   }
 
-  /// What a leader has heard of another member's log: the index that it acked; -1 on who is no
-  /// leader, or for a stranger.
+  /// The highest index that another member has acknowledged to this leader. Returns -1 if this
+  /// member is not the leader, or does not replicate to `member`.
   public long matchIndexOf(MemberId member) {
     Progress progress = leadership == null ? null : leadership.progress(member);
     return progress == null ? -1 : progress.matchIndex();
