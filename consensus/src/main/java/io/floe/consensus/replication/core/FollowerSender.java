@@ -7,27 +7,29 @@ import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.metadata.ReplicaId;
 
-/// The writer's side of one follower of an open segment: what is sent when, and what the follower's
-/// answers mean.
+/// The writer's state for one follower of an open segment. It decides what to send and when, and
+/// interprets the follower's responses.
 ///
-/// Live appends and catch-up are the same: a next offset that runs behind the writer's end, frames
-/// of whole batches from there, and a window of bytes that are sent and not acked. Loss shows as a
-/// NACK for the frame behind, or as silence, after which the follower is asked where it stands.
+/// Live appends and catch-up use the same mechanism. The sender keeps a next offset that trails the
+/// writer's end offset, sends frames of whole batches from there, and bounds the unacknowledged
+/// bytes by a window. It detects a lost frame by the NACK for the following frame, or by a timeout
+/// after which it requests the follower's status.
 ///
-/// What it holds to:
-/// - Only the incarnation that the segment names is listened to.
-/// - Acks of an older incarnation of the follower's store are dropped; in a new incarnation nothing
-///   is assumed before its standing is told, which replaces what was known, even if it is less.
-///   Within one incarnation a durable end never shrinks.
-/// - A NACK is never an ack.
+/// Invariants:
+/// - Only responses from the store incarnation in the segment's replica set count.
+/// - Acks from an earlier process incarnation of the follower are dropped. Nothing is assumed about
+///   a new incarnation until its status arrives. That status replaces the known durable end, even
+///   with a lower one. Within one incarnation the durable end never decreases.
+/// - A NACK never counts as an ack.
 ///
 /// Thread-safety: none. Source: `docs/internals/replication.md`.
 public final class FollowerSender {
-  /// The longest pause between two repetitions of a high watermark is the resend time, so often
-  /// doubled.
+  /// The interval between repetitions of a high watermark starts at the resend timeout, and doubles
+  /// at most this many times.
   private static final int HIGH_WATERMARK_DOUBLINGS_MAX = 6;
 
-  /// A follower that says for so many resend times that it takes nothing is left behind.
+  /// A follower that is behind and reports for this many resend timeouts that it is not ready
+  /// counts as lagging.
   private static final int UNREADY_RESENDS = 20;
 
   private static final long NOTHING_MISSING = -1;
@@ -42,31 +44,32 @@ public final class FollowerSender {
   private boolean isStatusKnown;
   private boolean isReady;
 
-  /// Its last word was that it takes nothing: not for want of room, but as it is.
-  private boolean saysUnready;
+  /// Whether the follower's last status said that it accepts no appends. A NACK, such as one for
+  /// lack of space, does not set this.
+  private boolean isReportedUnready;
 
   private long unreadySinceNanos = -1;
-  private boolean isUseless;
+  private boolean isUnreadyTooLong;
   private boolean isFenced;
   private boolean isSending;
   private boolean isBlocked;
   private boolean isStepping;
 
-  /// The follower's incarnation that is listened to; 0 before the first.
-  private long incarnation;
+  /// The follower's process incarnation whose responses count; 0 before its first status.
+  private long processIncarnation;
 
   private long endOffset;
   private long nextOffset;
   private long ackedEnd;
 
-  /// Where the follower stood at its last status, if it lacked frames that were not sent again.
+  /// The follower's accepted end in its last status, if it lacked frames that have not been resent.
   private long missingFrom = NOTHING_MISSING;
 
   private long highWatermark;
-  private long toldHighWatermark;
+  private long sentHighWatermark;
   private int highWatermarkRepeats;
   private long nowNanos;
-  private long newsNanos;
+  private long silentSinceNanos;
   private long sentNanos;
 
   public FollowerSender(
@@ -79,39 +82,41 @@ public final class FollowerSender {
     nextOffset = baseOffset;
     ackedEnd = baseOffset;
     highWatermark = baseOffset;
-    toldHighWatermark = baseOffset;
+    sentHighWatermark = baseOffset;
   }
 
-  /// What is to be sent next.
+  /// The next offset to send.
   public long nextOffset() {
     return nextOffset;
   }
 
-  /// What the follower said it has synced.
+  /// The durable end that the follower has acknowledged.
   public long ackedEnd() {
     return ackedEnd;
   }
 
-  /// Bytes that are sent and not acked.
+  /// The bytes that were sent and are not yet acknowledged.
   public long unackedBytes() {
     return sent.bytes();
   }
 
   public boolean isLagging() {
-    return lag.isLagging() || isUseless;
+    return lag.isLagging() || isUnreadyTooLong;
   }
 
-  /// Whether a tick would tell the follower a newer high watermark, unless a frame does so first.
+  /// Whether a tick would send the follower a newer high watermark, unless a frame carries it
+  /// first.
   public boolean hasUntoldHighWatermark() {
-    return isSessionOpen && !isFenced && isStatusKnown && highWatermark > toldHighWatermark;
+    return isSessionOpen && !isFenced && isStatusKnown && highWatermark > sentHighWatermark;
   }
 
-  /// Whether the follower owes an answer, so that a tick may have to ask for it.
+  /// Whether a response from the follower is outstanding, so that a tick may have to request its
+  /// status.
   public boolean isWaiting() {
     return isSessionOpen && !isFenced && (!isStatusKnown || !isReady || ackedEnd < nextOffset);
   }
 
-  /// Takes one event and says what is to be done.
+  /// Handles one event and emits its effects.
   public void step(FollowerEvent event, FollowerEffects effects) {
     if (isStepping) {
       throw new IllegalStateException("an effect called the sender");
@@ -143,43 +148,44 @@ public final class FollowerSender {
 
   private void appended(FollowerEvent.Appended event, FollowerEffects effects) {
     if (endOffset == ackedEnd) {
-      newsNanos = nowNanos; // Silence counts from here.
+      silentSinceNanos = nowNanos; // The response timeout starts now.
     }
     endOffset = event.endOffset();
     lag.appended(endOffset, event.logBytes());
-    judgeLag(effects);
+    updateLag(effects);
   }
 
-  private void judgeLag(FollowerEffects effects) {
-    boolean was = isLagging();
+  private void updateLag(FollowerEffects effects) {
+    boolean wasLagging = isLagging();
     boolean _ = lag.judge();
-    if (isLagging() != was) {
-      effects.lagging(!was);
+    if (isLagging() != wasLagging) {
+      effects.lagging(!wasLagging);
     }
   }
 
-  /// A copy that is damaged takes nothing until the segment is sealed and it is made anew: the
-  /// segment must not stay open for ever with one copy less.
-  private void judgeUse(FollowerEffects effects) {
-    boolean was = isLagging();
-    boolean mayTake = isStatusKnown && !saysUnready;
-    if (mayTake || ackedEnd >= endOffset) {
+  /// Reports a follower that stays unready as lagging, which makes the segment roll. A damaged
+  /// replica accepts no appends until the segment is sealed and the replica is repaired, so the
+  /// segment would otherwise stay open and under-replicated indefinitely.
+  private void updateUnready(FollowerEffects effects) {
+    boolean wasLagging = isLagging();
+    boolean mayAccept = isStatusKnown && !isReportedUnready;
+    if (mayAccept || ackedEnd >= endOffset) {
       unreadySinceNanos = -1;
-      isUseless = false;
-    } else if (saysUnready && unreadySinceNanos < 0) {
+      isUnreadyTooLong = false;
+    } else if (isReportedUnready && unreadySinceNanos < 0) {
       unreadySinceNanos = nowNanos;
     } else if (unreadySinceNanos >= 0
         && nowNanos - unreadySinceNanos >= UNREADY_RESENDS * settings.resendNanos()) {
-      isUseless = true;
+      isUnreadyTooLong = true;
     }
-    if (isLagging() != was) {
-      effects.lagging(!was);
+    if (isLagging() != wasLagging) {
+      effects.lagging(!wasLagging);
     }
   }
 
   private void sendNext(FollowerEffects effects) {
-    boolean mayTalk = isSessionOpen && isStatusKnown && isReady && !isFenced;
-    if (!mayTalk || isSending || isBlocked || nextOffset >= endOffset) {
+    boolean maySend = isSessionOpen && isStatusKnown && isReady && !isFenced;
+    if (!maySend || isSending || isBlocked || nextOffset >= endOffset) {
       return;
     }
     long window = settings.windowBytes() - sent.bytes();
@@ -193,8 +199,8 @@ public final class FollowerSender {
   private void sent(FollowerEvent.Sent event) {
     isSending = false;
     sentNanos = nowNanos;
-    toldHighWatermark = Math.max(toldHighWatermark, highWatermark);
-    // Else it was asked to begin again while the frame was read.
+    sentHighWatermark = Math.max(sentHighWatermark, highWatermark);
+    // The offsets differ if the next offset was reset while the frame was being read.
     if (event.fromOffset() == nextOffset) {
       nextOffset = event.nextOffset();
       sent.add(event.nextOffset(), event.sizeBytes());
@@ -204,45 +210,48 @@ public final class FollowerSender {
   private void sessionOpened(FollowerEffects effects) {
     isSessionOpen = true;
     isStatusKnown = false;
-    saysUnready = false;
+    isReportedUnready = false;
     unreadySinceNanos = -1;
     isBlocked = false;
     sent.clear();
-    ask(effects);
+    requestStatus(effects);
   }
 
-  private void ask(FollowerEffects effects) {
-    newsNanos = nowNanos;
+  private void requestStatus(FollowerEffects effects) {
+    silentSinceNanos = nowNanos;
     effects.askStatus();
   }
 
-  /// Whether what a store says in one of its lives is to be heard now.
-  private boolean isCurrent(StoreIncarnation store, long reported, FollowerEffects effects) {
-    if (!store.equals(follower.incarnation()) || reported < incarnation) {
+  /// Whether a response comes from the expected store and process incarnation. A newer incarnation
+  /// triggers a status request.
+  private boolean isCurrent(
+      StoreIncarnation store, long reportedIncarnation, FollowerEffects effects) {
+    if (!store.equals(follower.incarnation()) || reportedIncarnation < processIncarnation) {
       return false;
     }
-    if (reported > incarnation) {
-      // It was restarted, and may have less than it acked before.
+    if (reportedIncarnation > processIncarnation) {
+      // The follower has restarted, and may have less than it acknowledged.
       if (isStatusKnown) {
         isStatusKnown = false;
-        ask(effects);
+        requestStatus(effects);
       }
       return false;
     }
     return true;
   }
 
-  private void acked(StoreIncarnation store, long reported, long end, FollowerEffects effects) {
-    if (!isCurrent(store, reported, effects)) {
+  private void acked(
+      StoreIncarnation store, long reportedIncarnation, long end, FollowerEffects effects) {
+    if (!isCurrent(store, reportedIncarnation, effects)) {
       return;
     }
-    newsNanos = nowNanos;
+    silentSinceNanos = nowNanos;
     if (end > ackedEnd) {
       ackedEnd = end;
       sent.ackedTo(end);
       nextOffset = Math.max(nextOffset, end);
       lag.acked(end, end == endOffset);
-      judgeLag(effects);
+      updateLag(effects);
       effects.durableEnd(end);
     }
   }
@@ -251,9 +260,11 @@ public final class FollowerSender {
     if (!isCurrent(nack.store(), nack.life(), effects)) {
       return;
     }
-    newsNanos = nowNanos;
+    silentSinceNanos = nowNanos;
     if (nack.reason() != Nack.Reason.GAP) {
-      isReady = false; // It is asked again after a while, or says by itself when it is.
+      // Sending resumes after a status, which the sender requests after a timeout or the follower
+      // sends when it becomes ready.
+      isReady = false;
     } else if (nack.acceptedEnd() < nextOffset && nack.acceptedEnd() >= ackedEnd) {
       rewind(nack.acceptedEnd());
     }
@@ -266,22 +277,22 @@ public final class FollowerSender {
   }
 
   private void status(Status status, FollowerEffects effects) {
-    if (!status.store().equals(follower.incarnation()) || status.life() < incarnation) {
+    if (!status.store().equals(follower.incarnation()) || status.life() < processIncarnation) {
       return;
     }
-    newsNanos = nowNanos;
-    boolean isNewIncarnation = status.life() > incarnation;
+    silentSinceNanos = nowNanos;
+    boolean isNewIncarnation = status.life() > processIncarnation;
     if (status.fencedAttempt() > 0) {
       stop(status.fencedAttempt(), effects);
       return;
     }
     if (isNewIncarnation) {
-      incarnation = status.life();
+      processIncarnation = status.life();
       ackedEnd = status.durableEnd();
       sent.clear();
       nextOffset = status.acceptedEnd();
       missingFrom = NOTHING_MISSING;
-      toldHighWatermark = 0; // It has forgotten.
+      sentHighWatermark = 0; // A restarted follower has lost its high watermark.
       highWatermarkRepeats = 0;
       effects.rejoined(status.durableEnd(), status.doubtEnd());
     } else {
@@ -293,14 +304,14 @@ public final class FollowerSender {
       resendIfLost(Math.max(ackedEnd, status.acceptedEnd()));
     }
     lag.acked(ackedEnd, ackedEnd == endOffset);
-    judgeLag(effects);
+    updateLag(effects);
     isStatusKnown = true;
     isReady = status.isReady();
-    saysUnready = !status.isReady();
+    isReportedUnready = !status.isReady();
   }
 
-  /// A status may have overtaken frames that are still queued, and sending those again would add to
-  /// the load that delays them. So they count as lost only when a second status shows no progress.
+  /// Resends frames only if a second status shows no progress. A status may overtake frames that
+  /// are still queued, and resending those would add to the load that delays them.
   private void resendIfLost(long acceptedEnd) {
     boolean mayBeQueued = isStatusKnown && isReady && acceptedEnd < nextOffset;
     if (mayBeQueued && acceptedEnd != missingFrom) {
@@ -326,27 +337,28 @@ public final class FollowerSender {
     if (!isSessionOpen || isFenced) {
       return;
     }
-    if (isWaiting() && now - newsNanos >= settings.resendNanos()) {
-      ask(effects);
+    if (isWaiting() && now - silentSinceNanos >= settings.resendNanos()) {
+      requestStatus(effects);
     }
     if (isStatusKnown && !isSending) {
-      tellHighWatermark(now, effects);
+      sendHighWatermarkIfDue(now, effects);
     }
-    judgeUse(effects);
+    updateUnready(effects);
   }
 
-  /// Again and again, ever more rarely: nobody says that it arrived.
-  private void tellHighWatermark(long now, FollowerEffects effects) {
-    boolean isNews = highWatermark > toldHighWatermark;
-    long pause =
-        isNews
+  /// Sends the high watermark, and repeats it with exponential backoff because the follower does
+  /// not acknowledge it.
+  private void sendHighWatermarkIfDue(long now, FollowerEffects effects) {
+    boolean hasAdvanced = highWatermark > sentHighWatermark;
+    long intervalNanos =
+        hasAdvanced
             ? settings.idleNanos()
             : settings.resendNanos()
                 << Math.min(highWatermarkRepeats, HIGH_WATERMARK_DOUBLINGS_MAX);
-    if (now - sentNanos >= pause) {
-      highWatermarkRepeats = isNews ? 0 : highWatermarkRepeats + 1;
+    if (now - sentNanos >= intervalNanos) {
+      highWatermarkRepeats = hasAdvanced ? 0 : highWatermarkRepeats + 1;
       sentNanos = now;
-      toldHighWatermark = highWatermark;
+      sentHighWatermark = highWatermark;
       effects.sendHighWatermark(highWatermark);
     }
   }

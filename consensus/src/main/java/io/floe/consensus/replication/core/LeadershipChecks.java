@@ -7,35 +7,35 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Questions whether this writer still is the writer, answered in rounds.
+/// Checks that this process is still the partition's writer. Requests are batched into rounds.
 ///
-/// A round asks all followers whether they are fenced; Qa copies that were not, *after* the
-/// question came, prove that no Qr of them were fenced before it, so that no other writer can have
-/// followed. Whoever asks while a round is on its way waits for the next one: its answers might be
-/// older than the question.
+/// A round asks every follower whether it is fenced. If an ack quorum of replicas is unfenced
+/// *after* a request arrived, then no recovery quorum was fenced before it, so no other writer can
+/// have taken over. A request that arrives during a round waits for the next round, because the
+/// responses of the current one may predate it.
 final class LeadershipChecks {
-  private static final int QUESTIONS_MAX = 10_000;
+  private static final int REQUESTS_MAX = 10_000;
 
   private final int ackQuorum;
   private final int ownReplica;
   private final WriterSettings settings;
-  private final boolean[] isHeld;
+  private final boolean[] hasConfirmed;
   private final ArrayDeque<Long> waiting = new ArrayDeque<>();
-  private final List<Long> asking = new ArrayList<>();
+  private final List<Long> inRound = new ArrayList<>();
   private long nonce;
 
-  /// -1 until the first tick.
+  /// The time of the last tick; -1 before the first.
   private long nowNanos = -1;
 
-  private long begunNanos;
+  private long roundStartNanos;
   private long sentNanos;
 
   LeadershipChecks(SegmentRecord segment, WriterSettings settings) {
     ackQuorum = segment.ackQuorum();
     this.settings = settings;
-    isHeld = new boolean[segment.replicas().size()];
+    hasConfirmed = new boolean[segment.replicas().size()];
     int own = -1;
-    for (int i = 0; i < isHeld.length; i++) {
+    for (int i = 0; i < hasConfirmed.length; i++) {
       if (segment.replicas().get(i).node().equals(segment.writer().node())) {
         own = i;
       }
@@ -44,74 +44,75 @@ final class LeadershipChecks {
   }
 
   int count() {
-    return waiting.size() + asking.size();
+    return waiting.size() + inRound.size();
   }
 
-  void ask(long token, long highWatermark, boolean mayAnswer, WriterEffects effects) {
-    if (count() == QUESTIONS_MAX) {
+  void request(long token, long highWatermark, boolean mayConfirm, WriterEffects effects) {
+    if (count() == REQUESTS_MAX) {
       effects.leadershipUnknown(token);
       return;
     }
     waiting.add(token);
-    if (asking.isEmpty()) {
-      begin(highWatermark, mayAnswer, effects);
+    if (inRound.isEmpty()) {
+      startRound(highWatermark, mayConfirm, effects);
     }
   }
 
-  private void begin(long highWatermark, boolean mayAnswer, WriterEffects effects) {
-    asking.addAll(waiting);
+  private void startRound(long highWatermark, boolean mayConfirm, WriterEffects effects) {
+    inRound.addAll(waiting);
     waiting.clear();
     nonce++;
-    begunNanos = nowNanos;
+    roundStartNanos = nowNanos;
     sentNanos = nowNanos;
-    Arrays.fill(isHeld, false);
+    Arrays.fill(hasConfirmed, false);
     if (ownReplica >= 0) {
-      isHeld[ownReplica] = true; // Its fence would have stopped the writer first.
+      // A fence of the local replica would have stopped the writer first.
+      hasConfirmed[ownReplica] = true;
     }
-    if (isHeld.length > 1) {
+    if (hasConfirmed.length > 1) {
       effects.checkLeadership(nonce);
     }
-    answerWhenHeld(highWatermark, mayAnswer, effects);
+    completeIfConfirmed(highWatermark, mayConfirm, effects);
   }
 
-  void answered(
-      int replica, long round, long highWatermark, boolean mayAnswer, WriterEffects effects) {
-    if (round == nonce && !asking.isEmpty()) {
-      isHeld[replica] = true;
-      answerWhenHeld(highWatermark, mayAnswer, effects);
+  void confirmedBy(
+      int replica, long round, long highWatermark, boolean mayConfirm, WriterEffects effects) {
+    if (round == nonce && !inRound.isEmpty()) {
+      hasConfirmed[replica] = true;
+      completeIfConfirmed(highWatermark, mayConfirm, effects);
     }
   }
 
-  private void answerWhenHeld(long highWatermark, boolean mayAnswer, WriterEffects effects) {
-    int held = 0;
-    for (boolean is : isHeld) {
-      held += is ? 1 : 0;
+  private void completeIfConfirmed(long highWatermark, boolean mayConfirm, WriterEffects effects) {
+    int confirmations = 0;
+    for (boolean isConfirmed : hasConfirmed) {
+      confirmations += isConfirmed ? 1 : 0;
     }
-    // After a proposal another writer may have been opened without any fence.
-    if (held < ackQuorum || !mayAnswer) {
+    // Once a roll is proposed, another writer may have started without any replica being fenced.
+    if (confirmations < ackQuorum || !mayConfirm) {
       return;
     }
-    asking.forEach(token -> effects.leadershipHeld(token, highWatermark));
-    asking.clear();
+    inRound.forEach(token -> effects.leadershipHeld(token, highWatermark));
+    inRound.clear();
     if (!waiting.isEmpty()) {
-      begin(highWatermark, true, effects);
+      startRound(highWatermark, true, effects);
     }
   }
 
-  void tick(long now, long highWatermark, boolean mayAnswer, WriterEffects effects) {
+  void tick(long now, long highWatermark, boolean mayConfirm, WriterEffects effects) {
     if (nowNanos < 0) {
-      begunNanos = now;
+      roundStartNanos = now;
       sentNanos = now;
     }
     nowNanos = now;
-    if (asking.isEmpty()) {
+    if (inRound.isEmpty()) {
       return;
     }
-    if (now - begunNanos >= settings.leadershipTimeoutNanos()) {
-      asking.forEach(effects::leadershipUnknown);
-      asking.clear();
+    if (now - roundStartNanos >= settings.leadershipTimeoutNanos()) {
+      inRound.forEach(effects::leadershipUnknown);
+      inRound.clear();
       if (!waiting.isEmpty()) {
-        begin(highWatermark, mayAnswer, effects);
+        startRound(highWatermark, mayConfirm, effects);
       }
     } else if (now - sentNanos >= settings.leadershipResendNanos()) {
       sentNanos = now;
@@ -119,10 +120,10 @@ final class LeadershipChecks {
     }
   }
 
-  /// Gives up every unanswered check, because the writer ends.
+  /// Passes the token of every pending check to `onToken`, because the writer is ending.
   void end(Consumer<Long> onToken) {
-    asking.forEach(onToken);
-    asking.clear();
+    inRound.forEach(onToken);
+    inRound.clear();
     waiting.forEach(onToken);
     waiting.clear();
   }

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/// What a writer knows of its replicas' durable ends, and who of them lags.
+/// The writer's view of each replica: its durable end, and whether it lags or is idle.
 final class ReplicaEnds {
   private final List<ReplicaId> replicas;
   private final int ackQuorum;
@@ -15,7 +15,7 @@ final class ReplicaEnds {
   private final long[] sorted;
   private final boolean[] isLagging;
 
-  /// How long each has taken nothing, as long as it lacks something.
+  /// For each replica, how long it has been behind without making progress.
   private final long[] idleNanos;
 
   ReplicaEnds(SegmentRecord segment) {
@@ -28,24 +28,24 @@ final class ReplicaEnds {
     Arrays.fill(ends, segment.baseOffset());
   }
 
-  /// Takes a cumulative ack.
+  /// Records a cumulative ack.
   ///
-  /// @return whether it says anything new
+  /// @return whether the replica's durable end advanced
   boolean advance(int replica, long endOffset) {
     if (endOffset <= ends[replica]) {
-      return false; // Acks may overtake each other.
+      return false; // Acks may arrive out of order.
     }
     replace(replica, endOffset);
     return true;
   }
 
-  /// Takes what a replica says in a new life, even if it is less.
+  /// Sets the durable end that a replica reports after a restart, even if it is lower than before.
   void replace(int replica, long endOffset) {
     ends[replica] = endOffset;
     idleNanos[replica] = 0;
   }
 
-  /// Time went by.
+  /// Adds the elapsed time to the idle time of each replica that is below `endOffset`.
   void tick(long elapsedNanos, long endOffset) {
     for (int i = 0; i < ends.length; i++) {
       idleNanos[i] = ends[i] < endOffset ? idleNanos[i] + elapsedNanos : 0;
@@ -56,7 +56,7 @@ final class ReplicaEnds {
     isLagging[replica] = isBehind;
   }
 
-  /// The ack-quorum-th largest end.
+  /// The largest offset up to which an ack quorum of replicas is durable.
   long committed() {
     if (ends.length == 1) {
       return ends[0];
@@ -66,32 +66,33 @@ final class ReplicaEnds {
     return sorted[ends.length - ackQuorum];
   }
 
-  /// Those that have everything below `endOffset`.
+  /// The replicas that have synced every record below `endOffset`.
   List<ReplicaId> complete(long endOffset) {
-    return those(i -> ends[i] == endOffset);
+    return select(i -> ends[i] == endOffset);
   }
 
   List<ReplicaId> laggards() {
-    return those(i -> isLagging[i]);
+    return select(i -> isLagging[i]);
   }
 
-  /// Those that lack something and have taken nothing for so long.
-  List<ReplicaId> idle(long sinceNanos) {
-    return those(i -> idleNanos[i] >= sinceNanos);
+  /// The replicas that have been behind without progress for at least `timeoutNanos`.
+  List<ReplicaId> idle(long timeoutNanos) {
+    return select(i -> idleNanos[i] >= timeoutNanos);
   }
 
-  private List<ReplicaId> those(IntPredicate isMeant) {
-    List<ReplicaId> meant = new ArrayList<>(ends.length);
+  private List<ReplicaId> select(IntPredicate filter) {
+    List<ReplicaId> selected = new ArrayList<>(ends.length);
     for (int i = 0; i < ends.length; i++) {
-      if (isMeant.test(i)) {
-        meant.add(replicas.get(i));
+      if (filter.test(i)) {
+        selected.add(replicas.get(i));
       }
     }
-    return meant;
+    return selected;
   }
 
-  /// Whether a roll would leave out a replica that is worth waiting for.
-  boolean isWorthWaiting(long endOffset) {
+  /// Whether a replica is below `endOffset` but within the lag limit, so that a roll should wait
+  /// for it.
+  boolean hasFollowerCatchingUp(long endOffset) {
     for (int i = 0; i < ends.length; i++) {
       if (ends[i] < endOffset && !isLagging[i]) {
         return true;

@@ -12,27 +12,28 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The writer of one segment: assigns offsets, tells new batches from repeated ones, decides when a
-/// record is committed, and ends the segment by a planned roll. One for each segment of a process;
-/// [#successor] begins the next one where this one ended.
+/// The writer of one segment. It assigns offsets, detects duplicate batches, advances the high
+/// watermark, and ends the segment with a planned roll. Each segment that a process writes has its
+/// own instance; [#successor] creates the next one at this segment's end offset.
 ///
-/// What it holds to:
-/// - An offset once assigned is never given to other bytes. Whatever fails after the assignment
-///   ends the writer; requests in flight are answered *unknown*.
-/// - The high watermark is the ack-quorum-th largest durable end, and never goes back. No answer
-///   and no reader goes beyond it, duplicates included.
-/// - Once the end of the segment was proposed nothing is appended to it again.
-/// - What waits for a roll has no offset and may be refused or handed over.
+/// Invariants:
+/// - An assigned offset is never reused for other bytes. Any failure after the assignment stops the
+///   writer, and the appends in flight complete with an *unknown* outcome.
+/// - The high watermark is the largest offset up to which an ack quorum of replicas is durable, and
+///   never decreases. No record at or above it is acknowledged or read, even for a duplicate.
+/// - After the writer has proposed the segment's end, it never appends to the segment again.
+/// - An append that waits for a roll has no offset, so it can be refused or handed to the
+///   successor.
 ///
-/// See [WriterState] for the transitions. The host feeds events to [#step] and carries the effects
-/// out in their order; the same class runs in the actor and in the simulator.
+/// See [WriterState] for the transitions. The host passes events to [#step] and executes the
+/// effects in order. The actor and the simulator run the same class.
 ///
-/// Units: offsets are record ordinals. Thread-safety: none. Errors: [BrokenInvariant] when an event
-/// cannot be true; the node must stop. Source: `docs/internals/append-path.md`.
+/// Units: offsets are record ordinals. Thread-safety: none. Errors: [BrokenInvariant] if an event
+/// violates an invariant; the node must then stop. Source: `docs/internals/append-path.md`.
 public final class WriterCore {
-  /// A replica is idle after so many times the stall that is told: a slow disk, or a pause, is over
-  /// before.
-  private static final int IDLE_STALLS = 5;
+  /// A replica counts as idle after this many times [WriterSettings#stallNanos()] without progress.
+  /// That is long enough for a slow disk or a process pause to recover.
+  private static final int IDLE_STALL_TIMEOUTS = 5;
 
   private final SegmentRecord segment;
   private final ProducerState producers;
@@ -42,7 +43,7 @@ public final class WriterCore {
   private final WriterTrace trace;
   private final PendingAppends inflight;
 
-  /// What waits for a roll: no place was assigned to it.
+  /// The appends that wait for a roll. They have no offsets yet.
   private final ArrayDeque<Queued> queue = new ArrayDeque<>();
 
   private final ReplicaEnds ends;
@@ -52,15 +53,15 @@ public final class WriterCore {
   private long queuedBytes;
   private long endOffset;
   private long highWatermark;
-  private boolean isMetadataAnswering = true;
+  private boolean isMetadataAvailable = true;
 
-  /// -1 until the first tick.
+  /// The time of the last tick; -1 before the first.
   private long nowNanos = -1;
 
-  /// When enough copies had everything that a roll waits for; -1 while they have not.
+  /// When an ack quorum of replicas reached the end offset during a roll; -1 until then.
   private long drainedNanos = -1;
 
-  /// When something was committed for the last time, or began to wait.
+  /// When the high watermark last advanced, or when the writer began to wait for it.
   private long progressNanos;
 
   private List<ReplicaId> finalReplicas = List.of();
@@ -69,10 +70,10 @@ public final class WriterCore {
 
   private record Queued(long token, BatchInfo batch) {}
 
-  /// Begins a segment.
+  /// Creates the writer of a new segment.
   ///
-  /// @param segment open, and without a record
-  /// @param producers the table at the segment's base; belongs to the writer from now on
+  /// @param segment an open segment without records
+  /// @param producers the producer state at the segment's base offset; the writer takes ownership
   public WriterCore(
       SegmentRecord segment, ProducerState producers, WriterSettings settings, WriterTrace trace) {
     this(segment, producers, settings, trace, TransactionGateRules.SAFE);
@@ -85,7 +86,8 @@ public final class WriterCore {
       WriterTrace trace,
       TransactionGateRules rules) {
     FirstBatchGate firstBatchGate = new FirstBatchGate();
-    TransactionGate gate = new TransactionGate(segment.id(), producers, firstBatchGate, settings, rules);
+    TransactionGate gate =
+        new TransactionGate(segment.id(), producers, firstBatchGate, settings, rules);
     this(segment, producers, firstBatchGate, gate, settings, trace);
   }
 
@@ -120,7 +122,7 @@ public final class WriterCore {
     highWatermark = segment.baseOffset();
   }
 
-  /// The writer of the next segment, after this one was sealed by a planned roll of this process.
+  /// Creates the writer of the next segment, after this writer's planned roll has sealed this one.
   public WriterCore successor(SegmentRecord nextSegment) {
     check(
         state == WriterState.SEALED && nextSegment.id().equals(next),
@@ -141,35 +143,35 @@ public final class WriterCore {
     return state;
   }
 
-  /// First offset not assigned.
+  /// The first offset that has not been assigned.
   public long endOffset() {
     return endOffset;
   }
 
-  /// First offset not known committed.
+  /// The first offset that is not known to be committed.
   public long highWatermark() {
     return highWatermark;
   }
 
-  /// Those that hold all of the segment, synced, as of the last proposal to roll it; at least the
-  /// ack quorum.
+  /// The replicas that had synced the whole segment when the roll was last proposed. They are at
+  /// least an ack quorum.
   public List<ReplicaId> finalReplicas() {
     return finalReplicas;
   }
 
-  /// Followers behind the limit of lag: the next segment goes on without them.
+  /// The followers that exceed the lag limit. The placement of the next segment avoids them.
   public List<ReplicaId> laggards() {
     return ends.laggards();
   }
 
-  /// Replicas that took nothing for long although they lack something, whether or not they seem to
-  /// live: their disks are full or hang, or their copies are damaged. One that is only slow is none
-  /// of them.
+  /// The replicas that are behind and have made no progress for a long time, whether or not their
+  /// nodes seem alive. Such a replica is damaged, or its disk is full or hung. A replica that is
+  /// only slow is not idle.
   public List<ReplicaId> idle() {
-    return ends.idle(IDLE_STALLS * settings.stallNanos());
+    return ends.idle(IDLE_STALL_TIMEOUTS * settings.stallNanos());
   }
 
-  /// Requests that were not answered yet, queued ones included.
+  /// The number of appends without a response, including queued ones.
   public int openRequests() {
     return inflight.count() + queue.size() + gate.heldCount();
   }
@@ -184,7 +186,7 @@ public final class WriterCore {
     return gate.oldest(nowNanos);
   }
 
-  /// Whether so many transactions have ended in this segment that it is to be rolled.
+  /// Whether so many transactions have ended in this segment that it must roll.
   public boolean isOutcomeListFull() {
     return producers.outcomes().isFull();
   }
@@ -203,12 +205,12 @@ public final class WriterCore {
     return producers.outcomes().next(endOffset);
   }
 
-  /// The stored form of the producer table at [#endOffset()].
+  /// The encoded producer state at [#endOffset()].
   public byte[] encodeProducers() {
     return producers.encode();
   }
 
-  /// Takes one event and says what is to be done.
+  /// Handles one event and emits its effects.
   public void step(WriterEvent event, WriterEffects effects) {
     check(!isStepping, "one step at a time", "an effect called the writer");
     isStepping = true;
@@ -218,14 +220,14 @@ public final class WriterCore {
           append(e, e.token(), e.batch(), e.connection(), effects);
       case WriterEvent.AppendMarker e -> append(e, e.token(), e.batch(), 0, effects);
       case WriterEvent.AppendWithoutSpace e -> append(e, e.token(), e.batch(), 0, effects);
-      case WriterEvent.OfTransactions e -> ofTransactions(e, effects);
+      case WriterEvent.OfTransactions e -> transactionEvent(e, effects);
       case WriterEvent.DurableEnd e -> durableEnd(e, effects);
       case WriterEvent.ReplicaRejoined e -> replicaRejoined(e, effects);
       case WriterEvent.FencedBy e -> fencedBy(e, effects);
       case WriterEvent.Lagging e -> lagging(e, effects);
-      case WriterEvent.LeadershipAsked e -> leadershipAsked(e.token(), effects);
-      case WriterEvent.LeadershipAnswered e -> leadershipAnswered(e, effects);
-      case WriterEvent.MetadataAnswers e -> metadataAnswers(e.isAnswering(), effects);
+      case WriterEvent.LeadershipAsked e -> leadershipCheckRequested(e.token(), effects);
+      case WriterEvent.LeadershipAnswered e -> leadershipCheckResponse(e, effects);
+      case WriterEvent.MetadataAnswers e -> metadataAvailabilityChanged(e.isAnswering(), effects);
       case WriterEvent.Tick e -> tick(e.nowNanos(), effects);
       case WriterEvent.Resign e ->
           stepDown(e.reason(), WriterEffects.HaltReason.NO_QUORUM, effects);
@@ -238,7 +240,7 @@ public final class WriterCore {
       case WriterEvent.Fenced e -> stepDown("fenced", effects);
       case WriterEvent.Stop e -> stop(e.refusal(), effects);
     }
-    checkCheap();
+    checkInvariants();
     isStepping = false;
   }
 
@@ -261,12 +263,12 @@ public final class WriterCore {
   private void appendOpen(
       WriterEvent event, long token, BatchInfo batch, long connection, WriterEffects effects) {
     boolean hasSpace = !(event instanceof WriterEvent.AppendWithoutSpace);
-    boolean isBehindHeld = gate.holdsBatchesOf(batch.producerId());
-    if (!hasSpace && (isBehindHeld || batch.kind().isMarker())) {
-      turnAway(token, batch, AppendRefusal.NO_SPACE, effects);
+    boolean hasHeldBatches = gate.holdsBatchesOf(batch.producerId());
+    if (!hasSpace && (hasHeldBatches || batch.kind().isMarker())) {
+      refuseAndRemember(token, batch, AppendRefusal.NO_SPACE, effects);
       return;
     }
-    if (isBehindHeld) {
+    if (hasHeldBatches) {
       String id = event instanceof WriterEvent.AppendTransactional e ? e.transactionalId() : null;
       gate.hold(new HeldRequests.Request(token, batch, id), effects);
       return;
@@ -282,20 +284,21 @@ public final class WriterCore {
     } else if (verdict == ProducerState.OUT_OF_ORDER) {
       effects.refused(token, AppendRefusal.OUT_OF_ORDER_SEQUENCE);
     } else if (!hasSpace) {
-      turnAway(token, batch, AppendRefusal.NO_SPACE, effects);
+      refuseAndRemember(token, batch, AppendRefusal.NO_SPACE, effects);
     } else if (!inflight.hasRoom(batch.sizeBytes())) {
-      turnAway(token, batch, AppendRefusal.OVERLOADED, effects);
-    } else if (judge(event, token, batch, effects) == TransactionGate.Verdict.ASSIGN) {
-      AppendRefusal tooEarly = isNewcomer(batch) ? firstBatchGate.admit(batch, connection) : null;
-      if (tooEarly == null) {
+      refuseAndRemember(token, batch, AppendRefusal.OVERLOADED, effects);
+    } else if (checkTransaction(event, token, batch, effects) == TransactionGate.Verdict.ASSIGN) {
+      AppendRefusal refusal =
+          isUnknownProducer(batch) ? firstBatchGate.admit(batch, connection) : null;
+      if (refusal == null) {
         assign(token, batch, effects);
       } else {
-        effects.refused(token, tooEarly);
+        effects.refused(token, refusal);
       }
     }
   }
 
-  private TransactionGate.Verdict judge(
+  private TransactionGate.Verdict checkTransaction(
       WriterEvent event, long token, BatchInfo batch, WriterEffects effects) {
     return event instanceof WriterEvent.AppendTransactional transactional
         ? gate.judge(transactional, effects)
@@ -319,14 +322,15 @@ public final class WriterCore {
     return count - batchesMax < TransactionGate.OPEN_MAX;
   }
 
-  /// A sealed writer still records answers, because its successor takes the gate over.
-  private void ofTransactions(WriterEvent.OfTransactions event, WriterEffects effects) {
+  /// A sealed writer still passes these events to the gate, because its successor inherits the
+  /// gate.
+  private void transactionEvent(WriterEvent.OfTransactions event, WriterEffects effects) {
     if (!state.isHalted()) {
       gate.step(event, effects);
     }
   }
 
-  private boolean isNewcomer(BatchInfo batch) {
+  private boolean isUnknownProducer(BatchInfo batch) {
     return batch.isIdempotent() && !producers.knows(batch.producerId());
   }
 
@@ -344,7 +348,9 @@ public final class WriterCore {
     effects.write(token, baseOffset, segment.epoch());
   }
 
-  /// @param originalEnd no record of the original lies behind it
+  /// Acknowledges a duplicate batch once the original is committed.
+  ///
+  /// @param originalEnd an offset above every record of the original batch
   private void duplicate(long token, long original, long originalEnd, WriterEffects effects) {
     if (originalEnd <= highWatermark) {
       effects.acked(token, original, true);
@@ -363,19 +369,21 @@ public final class WriterCore {
                 && (queue.isEmpty()
                     || queuedBytes + batch.sizeBytes() <= settings.queuedBytesMax());
     if (!hasRoom) {
-      turnAway(token, batch, AppendRefusal.OVERLOADED, effects);
+      refuseAndRemember(token, batch, AppendRefusal.OVERLOADED, effects);
       return;
     }
     queue.add(new Queued(token, batch));
     queuedBytes += batch.sizeBytes();
   }
 
-  private void turnAway(long token, BatchInfo batch, AppendRefusal reason, WriterEffects effects) {
+  private void refuseAndRemember(
+      long token, BatchInfo batch, AppendRefusal reason, WriterEffects effects) {
     firstBatchGate.refusedIfNew(batch, producers);
     effects.refused(token, reason);
   }
 
-  /// What the gate holds came before everything that will be queued, and is judged again later.
+  /// Moves the requests that the transaction gate holds to the queue. They arrived before any
+  /// append that is queued later, and the gate checks them again when they leave the queue.
   private void queueHeld() {
     for (HeldRequests.Request held : gate.removeHeld()) {
       queue.add(new Queued(held.token(), held.batch()));
@@ -385,7 +393,7 @@ public final class WriterCore {
 
   private void durableEnd(WriterEvent.DurableEnd event, WriterEffects effects) {
     if (state.isFinal() || !event.segment().equals(segment.id())) {
-      return; // Of an earlier segment, or too late to be answered for.
+      return; // The ack is for an earlier segment, or the writer has ended.
     }
     checkAssigned(event.endOffset());
     if (ends.advance(event.replica(), event.endOffset())) {
@@ -410,8 +418,9 @@ public final class WriterCore {
     }
   }
 
-  /// A store in a new life may have less than it acked, when its disk was damaged. What is
-  /// committed stays so; but nothing more is concluded from what it had said.
+  /// Replaces a replica's durable end after a restart. If its disk was damaged, the replica may
+  /// have less than it acknowledged. Committed records stay committed, but its earlier acks no
+  /// longer count.
   private void replicaRejoined(WriterEvent.ReplicaRejoined event, WriterEffects effects) {
     if (state.isFinal() || !event.segment().equals(segment.id())) {
       return;
@@ -426,7 +435,7 @@ public final class WriterCore {
       return;
     }
     if (state == WriterState.PROPOSED) {
-      // Perhaps by this writer's own seal, which the follower has applied first.
+      // The fence may be this writer's own seal, which the follower has applied first.
       effects.readRollOutcome();
     } else {
       stepDown("fenced by replica " + event.replica(), effects);
@@ -446,17 +455,18 @@ public final class WriterCore {
     }
   }
 
-  private void leadershipAsked(long token, WriterEffects effects) {
+  private void leadershipCheckRequested(long token, WriterEffects effects) {
     if (state == WriterState.SEALED) {
       effects.leadershipHandedOver(token);
     } else if (state.isFinal()) {
       effects.leadershipUnknown(token);
     } else {
-      leadership.ask(token, highWatermark, mayAnswerLeadership(), effects);
+      leadership.request(token, highWatermark, mayConfirmLeadership(), effects);
     }
   }
 
-  private void leadershipAnswered(WriterEvent.LeadershipAnswered event, WriterEffects effects) {
+  private void leadershipCheckResponse(
+      WriterEvent.LeadershipAnswered event, WriterEffects effects) {
     if (state.isFinal() || !event.segment().equals(segment.id())) {
       return;
     }
@@ -465,23 +475,24 @@ public final class WriterCore {
           new WriterEvent.FencedBy(event.segment(), event.replica(), event.fencedAttempt()),
           effects);
     } else {
-      leadership.answered(
-          event.replica(), event.nonce(), highWatermark, mayAnswerLeadership(), effects);
+      leadership.confirmedBy(
+          event.replica(), event.nonce(), highWatermark, mayConfirmLeadership(), effects);
     }
   }
 
-  private boolean mayAnswerLeadership() {
+  private boolean mayConfirmLeadership() {
     return state == WriterState.OPEN || state == WriterState.DRAINING;
   }
 
-  private void metadataAnswers(boolean isAnswering, WriterEffects effects) {
-    boolean isBack = isAnswering && !isMetadataAnswering;
-    isMetadataAnswering = isAnswering;
-    if (isBack && !ends.laggards().isEmpty()) {
+  private void metadataAvailabilityChanged(boolean isAvailable, WriterEffects effects) {
+    boolean hasReturned = isAvailable && !isMetadataAvailable;
+    isMetadataAvailable = isAvailable;
+    if (hasReturned && !ends.laggards().isEmpty()) {
       rollRequested("a replica has lagged while the metadata was away", effects);
     }
-    if (!isAnswering && state == WriterState.DRAINING) {
-      // Nothing was proposed: the segment goes on, rather than wait for the metadata group.
+    if (!isAvailable && state == WriterState.DRAINING) {
+      // Nothing has been proposed yet, so reopen the segment instead of waiting for the metadata
+      // quorum.
       drainedNanos = -1;
       become(WriterState.OPEN, WriterTrace.Action.CALL_OFF_ROLL, "the metadata does not answer");
       while (!queue.isEmpty()) {
@@ -493,7 +504,8 @@ public final class WriterCore {
 
   private void tick(long now, WriterEffects effects) {
     boolean isFirst = nowNanos < 0;
-    // A pause of this process is no fault of the others: only one tick falls into it.
+    // Cap the elapsed time, so that a pause of this process does not make the replicas look idle. A
+    // pause of any length shows as a single tick.
     ends.tick(isFirst ? 0 : Math.min(now - nowNanos, settings.stallNanos() / 2), endOffset);
     nowNanos = now;
     if (state.isFinal()) {
@@ -502,14 +514,14 @@ public final class WriterCore {
     if (isFirst && drainedNanos >= 0) {
       drainedNanos = now;
     }
-    // A roll waits for copies also when nobody waits for an answer.
+    // A roll can stall on the replicas even when no append is in flight.
     boolean isRollStuck = state == WriterState.DRAINING && drainedNanos < 0;
     if (isFirst || (inflight.isEmpty() && !isRollStuck)) {
       progressNanos = now;
     } else if (now - progressNanos >= settings.stallNanos()) {
       effects.quorumStalled(now - progressNanos);
     }
-    leadership.tick(now, highWatermark, mayAnswerLeadership(), effects);
+    leadership.tick(now, highWatermark, mayConfirmLeadership(), effects);
     if (state == WriterState.DRAINING) {
       proposeWhenDrained(effects);
     }
@@ -526,8 +538,9 @@ public final class WriterCore {
   }
 
   private void rollRequested(String reason, WriterEffects effects) {
-    // A proposal of unknown outcome stops the segment: none is made while nobody would answer.
-    if (state == WriterState.OPEN && isMetadataAnswering) {
+    // A proposal with an unknown outcome blocks the segment, so no roll starts while the metadata
+    // quorum is unavailable.
+    if (state == WriterState.OPEN && isMetadataAvailable) {
       become(WriterState.DRAINING, WriterTrace.Action.BEGIN_ROLL, reason);
       queueHeld();
       proposeWhenDrained(effects);
@@ -535,7 +548,8 @@ public final class WriterCore {
   }
 
   private void proposeWhenDrained(WriterEffects effects) {
-    // The high watermark alone is not enough: a replica that counted may have been damaged since.
+    // The high watermark is not enough: a replica that counted towards it may since have been
+    // damaged.
     if (highWatermark < endOffset || ends.complete(endOffset).size() < segment.ackQuorum()) {
       drainedNanos = -1;
       return;
@@ -544,8 +558,8 @@ public final class WriterCore {
       drainedNanos = Math.max(0, nowNanos);
     }
     boolean isInGracePeriod = nowNanos - drainedNanos < settings.rollGraceNanos();
-    if (isInGracePeriod && ends.isWorthWaiting(endOffset)) {
-      return; // Whoever is left out is copied again later.
+    if (isInGracePeriod && ends.hasFollowerCatchingUp(endOffset)) {
+      return; // Wait for the other followers, because one that is left out needs a repair later.
     }
     become(WriterState.PROPOSED, WriterTrace.Action.PROPOSE_SEAL_AND_OPEN, "drained");
     propose(effects);
@@ -567,7 +581,7 @@ public final class WriterCore {
 
   private void rollPending(WriterEffects effects) {
     if (state == WriterState.PROPOSED) {
-      // The same end again: whichever of the two is applied, the other one fails its precondition.
+      // Propose the same end again. If one proposal is applied, the other fails its precondition.
       propose(effects);
     }
   }
@@ -596,10 +610,10 @@ public final class WriterCore {
     stepDown(reason, WriterEffects.HaltReason.FENCED, effects);
   }
 
-  private void stepDown(String reason, WriterEffects.HaltReason why, WriterEffects effects) {
+  private void stepDown(String reason, WriterEffects.HaltReason haltReason, WriterEffects effects) {
     if (!state.isFinal()) {
       become(WriterState.RESIGNED, WriterTrace.Action.STEP_DOWN, reason);
-      end(AppendRefusal.NOT_WRITER, why, effects);
+      end(AppendRefusal.NOT_WRITER, haltReason, effects);
     }
   }
 
@@ -617,7 +631,8 @@ public final class WriterCore {
     }
   }
 
-  /// Answers everyone. What has an offset may be on a disk, so nobody can say what becomes of it.
+  /// Completes all pending requests and halts. An append that has an offset may be on a disk, so
+  /// its outcome is unknown.
   private void end(AppendRefusal refusal, WriterEffects.HaltReason reason, WriterEffects effects) {
     refusalAtEnd = refusal;
     while (!inflight.isEmpty()) {
@@ -640,7 +655,7 @@ public final class WriterCore {
     trace.became(segment.id(), action, from, to, reason);
   }
 
-  private void checkCheap() {
+  private void checkInvariants() {
     check(
         highWatermark <= endOffset && segment.baseOffset() <= highWatermark,
         "I3 AckedOnQuorum",
