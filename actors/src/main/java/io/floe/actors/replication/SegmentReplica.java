@@ -38,23 +38,24 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
-/// This node's copy of one segment that has no footer yet: a thin shell around [ReplicaCore].
+/// The actor for one of this node's replicas that has no footer yet. It is a thin shell around
+/// [ReplicaCore].
 ///
-/// The core decides (what is taken, acked, fenced, completed, dropped); this actor verifies bytes,
-/// carries them to the store, and the store's syncs back. What is decided here before the core sees
-/// a frame is whether the store has room: while it only prepares some, frames wait in order, and
-/// what they hold in memory holds their sender back.
+/// The core decides what is accepted, acknowledged, fenced, recovered and deleted. This actor
+/// verifies batches, passes them to the store, and reports the store's syncs to the core. It also
+/// reserves space in the store before the core sees a frame. While the store is preparing space,
+/// frames wait in order, and the memory that they hold applies backpressure to their sender.
 ///
-/// A broken invariant ends the actor and with it the node: a wrong answer is worse than none.
+/// A broken invariant stops the actor and the node, because a wrong response is worse than none.
 final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
   private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration RETRY = Duration.ofMillis(50);
   private static final Duration NO_SPACE_RETRY = Duration.ofSeconds(1);
 
-  /// Bytes of one request while a copy is completed.
+  /// The size limit of one fetch during recovery.
   private static final int FETCH_BYTES = 1 << 20;
 
-  private static final byte[] UNKNOWN_TABLE = new byte[0];
+  private static final byte[] UNKNOWN_PRODUCER_STATE = new byte[0];
 
   private final ReplicaShared shared;
   private final ActorRef<ReplicaHost.Command> host;
@@ -65,23 +66,24 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
   private final Effects effects = new Effects();
   private final ReplicaInbox inbox;
 
-  /// What waits until the store has prepared room, in order.
+  /// The commands that wait for the store to prepare space, in order of arrival.
   private final Deque<ReplicaCommand> waitingForRoom = new ArrayDeque<>();
 
-  private @Nullable OpenSegment tail;
+  private @Nullable OpenSegment openSegment;
 
-  /// Known here only when the store does not keep it with the segment.
-  private byte @Nullable [] tableAtBase;
+  /// The producer state at the base offset. Set only if the store does not keep it with the
+  /// segment.
+  private byte @Nullable [] producerStateAtBase;
 
   /// The producer state at the accepted end. Null for a replica that had batches when it started.
   private FollowedProducers.@Nullable Followed producers;
 
-  /// The bytes of the event that the core judges.
-  private @Nullable ByteBuffer judged;
+  /// The batches of the event that the core is handling.
+  private @Nullable ByteBuffer currentBytes;
 
-  private boolean isTaken;
+  private boolean isAppended;
 
-  /// The end of the batches that were in the store before this actor began.
+  /// The end offset of the batches that were in the store when this actor started.
   private final long recoveredEnd;
 
   /// The end of the last frame that held a transactional batch or a marker.
@@ -95,7 +97,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
       SegmentDescription segment,
       ReplicaStart start,
       boolean isSyncedLater,
-      boolean isWriterHere) {
+      boolean isWriterLocal) {
     super(context);
     context.setLoggerName(SegmentReplica.class);
     this.timers = timers;
@@ -108,7 +110,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
             segment,
             shared.self(),
             shared.life(),
-            isWriterHere,
+            isWriterLocal,
             start,
             ReplicaRules.SAFE,
             ReplicaTrace.NONE);
@@ -117,17 +119,17 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     shared.plane().registerReplica(segment.id(), inbox);
   }
 
-  /// @param start what the store has of the segment
-  /// @param isSyncedLater whether a copy that is begun now acks what is written; one that is here
-  ///   stays as it was begun
-  /// @param isWriterHere whether this process is its writer
+  /// @param start the state of the replica in the store
+  /// @param isSyncedLater whether a new replica acknowledges records once they are written, before
+  ///   the sync; an existing replica keeps the mode with which it was created
+  /// @param isWriterLocal whether this process is the segment's writer
   static Behavior<ReplicaCommand> create(
       ReplicaShared shared,
       ActorRef<ReplicaHost.Command> host,
       SegmentDescription segment,
       ReplicaStart start,
       boolean isSyncedLater,
-      boolean isWriterHere) {
+      boolean isWriterLocal) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
@@ -140,26 +142,26 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
                         segment,
                         start,
                         isSyncedLater,
-                        isWriterHere)));
+                        isWriterLocal)));
   }
 
   @Override
   public Behavior<ReplicaCommand> onMessage(ReplicaCommand command) {
     switch (command) {
       case ReplicaCommand.Message message -> onPeer(message);
-      case ReplicaCommand.HighWatermark told ->
-          step(new ReplicaEvent.HighWatermarkReceived(told.highWatermark()));
+      case ReplicaCommand.HighWatermark received ->
+          step(new ReplicaEvent.HighWatermarkReceived(received.highWatermark()));
       case ReplicaCommand.Event event -> step(event.event());
       case ReplicaCommand.Replaced replaced -> {
         return done();
       }
       case ReplicaCommand.WriterStopped stopped -> onWriterStopped();
-      case ReplicaCommand.TableFetched fetched -> onTable(fetched.table());
-      case ReplicaCommand.RangeFetched fetched -> inOrder(fetched);
+      case ReplicaCommand.TableFetched fetched -> onProducerState(fetched.table());
+      case ReplicaCommand.RangeFetched fetched -> processInOrder(fetched);
       case ReplicaCommand.FenceDone done -> onFenceDone(done);
       case ReplicaCommand.FinishDone done -> onFinishDone(done.failure());
       case ReplicaCommand.Durable durable -> step(new ReplicaEvent.Durable(durable.endOffset()));
-      case ReplicaCommand.Space space -> takeWaiting();
+      case ReplicaCommand.Space space -> processWaiting();
       case ReplicaCommand.Failed failed -> {
         step(new ReplicaEvent.StoreFailed());
         shared.onFatal().accept(failed.cause());
@@ -170,12 +172,12 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
   }
 
   private Behavior<ReplicaCommand> done() {
-    leave();
+    releaseResources();
     host.tell(new ReplicaHost.Done(segment.id(), getContext().getSelf()));
-    return Ended.create(() -> shared.finalizer().delete(segment.id()));
+    return Draining.create(() -> shared.finalizer().delete(segment.id()));
   }
 
-  private void leave() {
+  private void releaseResources() {
     shared.plane().unregisterReplica(segment.id(), inbox);
     shared.readable().forget(segment.id());
     waitingForRoom.forEach(SegmentReplica::release);
@@ -190,16 +192,17 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     }
   }
 
-  /// What is left of the actor for a moment: what is still on its way here holds memory of the
-  /// transport.
-  private static final class Ended {
-    private static final Duration SILENCE = Duration.ofSeconds(2);
+  /// The actor's behavior for a short time after the replica is done. It releases the transport's
+  /// memory in messages that are still arriving.
+  private static final class Draining {
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(2);
 
-    /// @param onRemoved for a copy that goes while the host has not heard yet that this one ended
+    /// @param onRemoved deletes a replica that is removed before the host learns that this actor is
+    ///   done
     static Behavior<ReplicaCommand> create(Runnable onRemoved) {
       return Behaviors.setup(
           context -> {
-            context.setReceiveTimeout(SILENCE, ReplicaCommand.Replaced.REPLACED);
+            context.setReceiveTimeout(IDLE_TIMEOUT, ReplicaCommand.Replaced.REPLACED);
             return Behaviors.receiveMessage(
                 command -> {
                   release(command);
@@ -217,7 +220,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
   @Override
   public Behavior<ReplicaCommand> onSignal(Signal signal) {
     if (signal instanceof PostStop) {
-      leave();
+      releaseResources();
     }
     return this;
   }
@@ -226,12 +229,12 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     core.step(event, effects);
   }
 
-  // ---- messages of other nodes
+  // ---- messages from other nodes
 
   private void onPeer(ReplicaCommand.Message message) {
     NodeId from = message.from();
     switch (message.message()) {
-      case ReplicationMessage.Append append -> inOrder(message);
+      case ReplicationMessage.Append append -> processInOrder(message);
       case ReplicationMessage.AskStatus ask -> step(new ReplicaEvent.StatusAsked(from));
       case ReplicationMessage.LeadershipCheck check ->
           step(new ReplicaEvent.LeadershipChecked(from, check.nonce()));
@@ -242,9 +245,9 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     }
   }
 
-  /// What carries bytes is judged in the order in which it came.
-  private void inOrder(ReplicaCommand command) {
-    if (!waitingForRoom.isEmpty() || !judge(command)) {
+  /// Processes commands that carry batches in their order of arrival.
+  private void processInOrder(ReplicaCommand command) {
+    if (!waitingForRoom.isEmpty() || !process(command)) {
       waitingForRoom.add(command);
       if (command instanceof ReplicaCommand.Message message && message.bytes() != null) {
         SharedEnvelope.unpin(message.bytes());
@@ -252,25 +255,25 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     }
   }
 
-  private void takeWaiting() {
-    while (!waitingForRoom.isEmpty() && judge(waitingForRoom.getFirst())) {
+  private void processWaiting() {
+    while (!waitingForRoom.isEmpty() && process(waitingForRoom.getFirst())) {
       waitingForRoom.removeFirst();
     }
   }
 
-  /// Gives bytes to the core.
+  /// Passes a command's batches to the core.
   ///
-  /// @return false when the store is still preparing room for them
-  private boolean judge(ReplicaCommand command) {
+  /// @return false if the store is still preparing space for them
+  private boolean process(ReplicaCommand command) {
     boolean isDone = true;
     try {
       if (command instanceof ReplicaCommand.Message message) {
-        isDone = judgeAppend(message);
+        isDone = processAppend(message);
       } else if (command instanceof ReplicaCommand.RangeFetched fetched) {
-        isDone = judgeFetched(fetched);
+        isDone = processFetched(fetched);
       }
     } finally {
-      judged = null;
+      currentBytes = null;
       if (isDone) {
         release(command);
       }
@@ -290,7 +293,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     }
   }
 
-  private boolean judgeAppend(ReplicaCommand.Message message) {
+  private boolean processAppend(ReplicaCommand.Message message) {
     ReplicationMessage.Append frame = (ReplicationMessage.Append) message.message();
     Received received = message.bytes();
     if (received == null) {
@@ -302,7 +305,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     boolean isValid = run != null && run.isValid() && run.endOffset() == frame.endOffset();
     boolean hasRoom = false;
     if (isValid) {
-      OpenSegment open = tail();
+      OpenSegment open = openSegment();
       OpenSegment.Space space =
           open == null ? OpenSegment.Space.NO_SPACE : open.reserve(bytes.remaining());
       if (space == OpenSegment.Space.PREPARING) {
@@ -310,19 +313,19 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
       }
       hasRoom = space == OpenSegment.Space.READY;
     }
-    judged = bytes;
-    isTaken = false;
+    currentBytes = bytes;
+    isAppended = false;
     step(
         new ReplicaEvent.AppendReceived(
             message.from(), frame, isValid, run == null ? 0 : run.digest(), hasRoom));
-    giveBackUnless(hasRoom);
+    releaseUnusedReservation(hasRoom);
     return true;
   }
 
-  private boolean judgeFetched(ReplicaCommand.RangeFetched answer) {
-    Received received = answer.bytes();
-    if (!(answer.message() instanceof ReplicationMessage.Fetched fetched) || received == null) {
-      step(new ReplicaEvent.FetchFailed(answer.requestId()));
+  private boolean processFetched(ReplicaCommand.RangeFetched response) {
+    Received received = response.bytes();
+    if (!(response.message() instanceof ReplicationMessage.Fetched fetched) || received == null) {
+      step(new ReplicaEvent.FetchFailed(response.requestId()));
       return true;
     }
     ByteBuffer bytes = received.bytes();
@@ -332,7 +335,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     boolean isValid = run != null && run.isValid() && run.endOffset() == fetched.nextOffset();
     boolean hasRoom = false;
     if (isValid) {
-      OpenSegment open = tail();
+      OpenSegment open = openSegment();
       OpenSegment.Space space =
           open == null
               ? OpenSegment.Space.NO_SPACE
@@ -342,12 +345,12 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
       }
       hasRoom = space == OpenSegment.Space.READY;
     }
-    judged = bytes;
-    isTaken = false;
+    currentBytes = bytes;
+    isAppended = false;
     step(
         new ReplicaEvent.FetchArrived(
             new ReplicationMessage.Fetched(
-                answer.requestId(),
+                response.requestId(),
                 fetched.segment(),
                 fetched.fromOffset(),
                 fetched.nextOffset(),
@@ -356,13 +359,13 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
             isValid,
             run == null ? 0 : run.digest(),
             hasRoom));
-    giveBackUnless(hasRoom);
+    releaseUnusedReservation(hasRoom);
     return true;
   }
 
-  private void giveBackUnless(boolean hadRoom) {
-    OpenSegment open = tail;
-    if (hadRoom && !isTaken && open != null) {
+  private void releaseUnusedReservation(boolean hadRoom) {
+    OpenSegment open = openSegment;
+    if (hadRoom && !isAppended && open != null) {
       open.giveBack();
     }
   }
@@ -382,13 +385,14 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     return false;
   }
 
-  /// The store's end of the segment, opened again if it is there; null when it cannot be.
-  private @Nullable OpenSegment tail() {
-    OpenSegment open = tail;
+  /// The store's handle for appends, which resumes the segment if necessary. Returns null if the
+  /// store cannot resume it.
+  private @Nullable OpenSegment openSegment() {
+    OpenSegment open = openSegment;
     if (open == null) {
       try {
         open = shared.store().resume(segment.id(), new ToSelf(getContext().getSelf()));
-        tail = open;
+        openSegment = open;
       } catch (StoreException e) {
         getContext()
             .getLog()
@@ -402,10 +406,10 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
 
   // ---- the store
 
-  /// The writer on this node stopped: its copy is what the store has now.
+  /// Updates the core from the store after the local writer has stopped.
   private void onWriterStopped() {
     if (core.state().equals(ReplicaState.OPEN) && shared.store().status(segment.id()) != null) {
-      OpenSegment open = tail();
+      OpenSegment open = openSegment();
       if (open != null && open.endOffset() > core.acceptedEnd()) {
         step(new ReplicaEvent.WriterWrote(open.endOffset(), open.digest()));
         step(new ReplicaEvent.Durable(open.durableEnd()));
@@ -413,31 +417,33 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     }
   }
 
-  private void onTable(byte @Nullable [] table) {
-    if (table == null) {
+  private void onProducerState(byte @Nullable [] producerState) {
+    if (producerState == null) {
       timers.startSingleTimer(
           "prepare", new ReplicaCommand.Event(new ReplicaEvent.PrepareFailed()), RETRY);
       return;
     }
     if (shared.store().status(segment.id()) == null) {
       try {
-        tail = shared.store().open(spec(), table, new ToSelf(getContext().getSelf()));
+        openSegment =
+            shared.store().open(spec(), producerState, new ToSelf(getContext().getSelf()));
       } catch (IllegalArgumentException e) {
-        // A copy that is sealed already: the metadata that this node has applied is older.
+        // The replica is already sealed, and this node's applied metadata is stale.
         getContext()
             .getLog()
             .atWarn()
             .addKeyValue("segment", segment.id())
             .log("not opened: {}", e.getMessage());
-        onTable(null);
+        onProducerState(null);
         return;
       }
     } else {
-      tableAtBase = table.length == 0 ? null : table;
+      producerStateAtBase = producerState.length == 0 ? null : producerState;
     }
     if (core.acceptedEnd() == segment.baseOffset()) {
       dropProducers();
-      producers = shared.finalizer().followed().follow(segment.id(), segment.baseOffset(), table);
+      producers =
+          shared.finalizer().followed().follow(segment.id(), segment.baseOffset(), producerState);
     }
     step(new ReplicaEvent.Prepared());
   }
@@ -466,7 +472,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     } else if (done.answer() instanceof FenceAnswer.Fenced) {
       step(new ReplicaEvent.FencePersisted(done.attempt()));
     } else {
-      // A higher attempt, or SEALED, came to the store first; its event follows.
+      // A higher attempt or SEALED reached the store first. The event for it follows.
       getContext()
           .getLog()
           .atInfo()
@@ -499,7 +505,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     return cause;
   }
 
-  /// Carries out what the core wants, in its order.
+  /// Executes the core's effects in order.
   private final class Effects implements ReplicaEffects {
 
     @Override
@@ -508,9 +514,9 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
       if (segment.baseOffset() == 0) {
         onSelf(new ReplicaCommand.TableFetched(ReplicaFinalizer.emptyTable(0)));
       } else if (status != null && status.durableEnd() > segment.baseOffset()) {
-        onSelf(new ReplicaCommand.TableFetched(UNKNOWN_TABLE));
+        onSelf(new ReplicaCommand.TableFetched(UNKNOWN_PRODUCER_STATE));
       } else {
-        fetchTable(source);
+        fetchProducerState(source);
       }
     }
 
@@ -518,7 +524,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
       getContext().getSelf().tell(command);
     }
 
-    private void fetchTable(NodeId source) {
+    private void fetchProducerState(NodeId source) {
       ActorRef<ReplicaCommand> self = getContext().getSelf();
       shared
           .plane()
@@ -526,17 +532,17 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
               source,
               segment.id(),
               FETCH_TIMEOUT,
-              table -> self.tell(new ReplicaCommand.TableFetched(table)));
+              producerState -> self.tell(new ReplicaCommand.TableFetched(producerState)));
     }
 
     @Override
     public void append(long baseOffset, long endOffset, long digest) {
-      OpenSegment open = tail;
-      ByteBuffer bytes = judged;
+      OpenSegment open = openSegment;
+      ByteBuffer bytes = currentBytes;
       if (open == null || bytes == null) {
         throw new IllegalStateException("nothing to append to segment " + segment.id());
       }
-      isTaken = true;
+      isAppended = true;
       if (hasTransactional(bytes)) {
         transactionalEnd = endOffset;
       }
@@ -591,10 +597,10 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
       var _ =
           shared
               .fences()
-              .fence(new FenceRequest(spec(), attempt, UNKNOWN_TABLE))
+              .fence(new FenceRequest(spec(), attempt, UNKNOWN_PRODUCER_STATE))
               .whenComplete(
-                  (answer, failure) ->
-                      self.tell(new ReplicaCommand.FenceDone(attempt, answer, failure)));
+                  (response, failure) ->
+                      self.tell(new ReplicaCommand.FenceDone(attempt, response, failure)));
     }
 
     @Override
@@ -617,7 +623,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
       var _ =
           shared
               .finalizer()
-              .finish(segment.id(), endOffset, digest, tableAtBase)
+              .finish(segment.id(), endOffset, digest, producerStateAtBase)
               .whenComplete((done, failure) -> self.tell(new ReplicaCommand.FinishDone(failure)));
     }
 
@@ -633,7 +639,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     }
   }
 
-  /// The store's thread and the transport's, talking to the actor.
+  /// Turns the callbacks of the store's and the transport's threads into messages to the actor.
   private record ToSelf(ActorRef<ReplicaCommand> self) implements DurabilityListener, ReplicaInbox {
     @Override
     public void onDurable(long endOffset) {

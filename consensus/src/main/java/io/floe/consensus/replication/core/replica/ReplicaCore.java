@@ -21,31 +21,34 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One copy of a segment: takes the writer's appends in order, acks what is synced, is fenced by
-/// sealers, completes itself for them, and becomes immutable when SEALED is applied. One for each
-/// segment that a node holds and that has no footer yet, the writer's own copy included.
+/// One replica of a segment. It accepts the writer's appends in order and acknowledges them once
+/// they are synced. During a seal it is fenced, and fetches missing records at the sealer's
+/// request. It becomes immutable when SEALED is applied. A node has one instance for each of its
+/// replicas without a footer, including the writer's own.
 ///
-/// What it holds to:
-/// - An append is taken only while OPEN is applied and no fence began, at the accepted end, with
-///   valid bytes and chain. Everything else is answered by a NACK, which is never an ack.
-/// - An ack goes out only for what is synced, after the file's name and the producer table at the
-///   base are durable.
-/// - A fence settles the writes in flight, is made durable, and only then answered, in one message
-///   with the tail (I4, I5). From the moment it begins nothing is acked.
-/// - After a fence only recovery writes of its attempt or a higher one are taken. A higher one is
-///   made durable first, like a fence.
-/// - Nothing is dropped before SEALED is applied (I19), and the copy itself only on an entry that
-///   takes it away.
+/// Invariants:
+/// - An append is accepted only after OPEN is applied and before a fence begins. It must start at
+///   the accepted end and have valid batches and a matching chain digest. A NACK for a rejected
+///   append never counts as an ack.
+/// - An ack covers only synced records, and is sent only after the file's name and the producer
+///   state at the base offset are durable.
+/// - A fence waits for the writes in flight and is then persisted. Only then does the replica
+///   respond, in one message that includes its durable end (I4, I5). No append is acknowledged once
+///   a fence has begun.
+/// - A fenced replica accepts only recovery writes of the fence's attempt or a higher one. It
+///   persists a higher attempt first, like a fence.
+/// - No record is discarded before SEALED is applied (I19). The replica is deleted only when a
+///   metadata entry removes it.
 ///
-/// See [ReplicaState] for the transitions. The same class runs in the actor and in the simulator.
+/// See [ReplicaState] for the transitions. The actor and the simulator run the same class.
 ///
-/// Units: offsets are record ordinals. Thread-safety: none. Errors: [BrokenInvariant] when an event
-/// cannot be true; the node must stop. Source: `docs/internals/replication.md`.
+/// Units: offsets are record ordinals. Thread-safety: none. Errors: [BrokenInvariant] if an event
+/// violates an invariant; the node must then stop. Source: `docs/internals/replication.md`.
 public final class ReplicaCore {
   private final SegmentDescription segment;
   private final ReplicaId self;
-  private final long life;
-  private final boolean isWriterHere;
+  private final long processIncarnation;
+  private final boolean isWriterLocal;
   private final boolean isWritable;
   private final ReplicaRules rules;
   private final ReplicaTrace trace;
@@ -63,45 +66,46 @@ public final class ReplicaCore {
   private long highWatermark;
   private long exposedEnd;
 
-  /// The highest attempt that is being made durable, or is.
+  /// The highest attempt whose fence is durable or is being persisted.
   private long fencingAttempt;
 
   private boolean isFencePersisting;
 
-  /// Whom to report to once the fence of [#fencingAttempt] is durable.
+  /// The sealer that gets the report once the fence of [#fencingAttempt] is durable.
   private @Nullable NodeId reportTo;
 
   private @Nullable Recovery recovery;
   private @Nullable Seal seal;
   private long requestId;
 
-  /// The last NACK for a gap, so that one lost frame is not answered by as many as follow it.
+  /// The accepted end in the last NACK for a gap. It keeps one lost frame from causing a NACK for
+  /// every frame that follows.
   private long nackedEnd = -1;
 
-  private long nackedFrame = -1;
+  private long nackedFrameBase = -1;
   private boolean isStepping;
 
   private record Recovery(NodeId from, Recover message) {}
 
   private record Seal(long endOffset, long digest, ReplicaEvent.Disposition disposition) {}
 
-  /// Begins with what the store has.
+  /// Creates the replica from the state in its store.
   ///
   /// @param self this node and its store's incarnation
-  /// @param life number of the store's recovery; grows with each
-  /// @param isWriterHere whether a live writer of this process writes this copy
+  /// @param processIncarnation increases each time the store is recovered
+  /// @param isWriterLocal whether a running writer in this process writes this replica
   public ReplicaCore(
       SegmentDescription segment,
       ReplicaId self,
-      long life,
-      boolean isWriterHere,
+      long processIncarnation,
+      boolean isWriterLocal,
       ReplicaStart start,
       ReplicaRules rules,
       ReplicaTrace trace) {
     this.segment = segment;
     this.self = self;
-    this.life = life;
-    this.isWriterHere = isWriterHere;
+    this.processIncarnation = processIncarnation;
+    this.isWriterLocal = isWriterLocal;
     this.rules = rules;
     this.trace = trace;
     isPrepared = start.isPrepared();
@@ -125,7 +129,7 @@ public final class ReplicaCore {
     return state;
   }
 
-  /// What came in order; may be unsynced.
+  /// The end offset of the records that were accepted, which may not be synced yet.
   public long acceptedEnd() {
     return acceptedEnd;
   }
@@ -135,36 +139,36 @@ public final class ReplicaCore {
     return acceptedDigest;
   }
 
-  /// What is synced.
+  /// The end offset of the synced records.
   public long durableEnd() {
     return durableEnd;
   }
 
-  /// First offset that a reader of this copy may not see.
+  /// The first offset that readers of this replica may not see.
   public long readableEnd() {
     return exposedEnd;
   }
 
-  /// 0 when not fenced.
+  /// The attempt of the durable fence; 0 if the replica is not fenced.
   public long fencedAttempt() {
     return fencedAttempt;
   }
 
-  /// The highest that this copy was told; its base when none.
+  /// The highest high watermark that this replica has received, or else its base offset.
   public long highWatermark() {
     return highWatermark;
   }
 
-  /// Whether nothing can come of this copy any more but reads: the shell may let the core go.
+  /// Whether the replica is sealed, deleted or failed, so that the shell may discard the core.
   public boolean isDone() {
     return state == ReplicaState.SEALED || state.isOver();
   }
 
-  /// Takes one event and says what is to be done.
+  /// Handles one event and emits its effects.
   public void step(ReplicaEvent event, ReplicaEffects effects) {
     check(!isStepping, "one step at a time", "an effect called the core");
     if (state.isOver()) {
-      return; // A failed store says nothing any more; a deleted copy has nothing to say.
+      return; // A failed or deleted replica sends no more responses.
     }
     isStepping = true;
     switch (event) {
@@ -174,9 +178,9 @@ public final class ReplicaCore {
       case ReplicaEvent.AppendReceived e -> append(e, effects);
       case ReplicaEvent.WriterWrote e -> writerWrote(e);
       case ReplicaEvent.Durable e -> durable(e.endOffset(), effects);
-      case ReplicaEvent.HighWatermarkReceived e -> learnHighWatermark(e.highWatermark(), effects);
+      case ReplicaEvent.HighWatermarkReceived e -> updateHighWatermark(e.highWatermark(), effects);
       case ReplicaEvent.StatusAsked e -> status(e.from(), effects);
-      case ReplicaEvent.LeadershipChecked e -> leadership(e, effects);
+      case ReplicaEvent.LeadershipChecked e -> leadershipCheck(e, effects);
       case ReplicaEvent.FenceReceived e -> fence(e.from(), e.fence(), effects);
       case ReplicaEvent.FencePersisted e -> fencePersisted(e.attempt(), effects);
       case ReplicaEvent.RecoverReceived e -> recover(e.from(), e.recover(), effects);
@@ -200,7 +204,7 @@ public final class ReplicaCore {
     }
     isOpenApplied = true;
     if (state != ReplicaState.UNOPENED) {
-      return; // Fenced before it was heard of: stays so.
+      return; // The replica was fenced before OPEN was applied, and stays fenced.
     }
     if (isPrepared) {
       becomeOpen(effects);
@@ -223,13 +227,13 @@ public final class ReplicaCore {
     if (state == ReplicaState.PREPARING) {
       effects.prepare(segment.writer().node());
     } else if (state == ReplicaState.RECOVERING) {
-      endRecovery(RecoverFailed.Reason.SOURCE_FAILED, effects);
+      failRecovery(RecoverFailed.Reason.SOURCE_FAILED, effects);
     }
   }
 
   private void becomeOpen(ReplicaEffects effects) {
     become(ReplicaState.OPEN, "prepared");
-    if (!isWriterHere) {
+    if (!isWriterLocal) {
       effects.send(segment.writer().node(), status(effects));
     }
   }
@@ -247,7 +251,7 @@ public final class ReplicaCore {
         }
       }
       case OPEN -> appendOpen(event, effects);
-      // Not durable yet: what is said now might be untrue after a crash.
+      // The fence is not durable yet, so a response could be false after a crash.
       case FENCING -> {}
       case FENCED, RECOVERING ->
           effects.send(
@@ -261,18 +265,18 @@ public final class ReplicaCore {
 
   private void appendOpen(ReplicaEvent.AppendReceived event, ReplicaEffects effects) {
     Append frame = event.frame();
-    if (isWriterHere || frame.epoch() != segment.epoch()) {
+    if (isWriterLocal || frame.epoch() != segment.epoch()) {
       nack(event.from(), Nack.Reason.BAD_BYTES, effects);
       return;
     }
     if (frame.endOffset() <= acceptedEnd) {
-      // A copy of one that was taken. The ack may have been lost.
+      // The frame is a duplicate. Its ack may have been lost.
       effects.acknowledge(durableEnd);
     } else if (frame.baseOffset() != acceptedEnd) {
       nackGap(event, effects);
     } else if (!event.isValid() || event.digest() != frame.digest()) {
       nack(event.from(), Nack.Reason.BAD_BYTES, effects);
-      return; // Nothing of it is believed.
+      return; // Ignore the high watermark of a corrupt frame too.
     } else if (!isWritable) {
       nack(event.from(), Nack.Reason.NOT_READY, effects);
     } else if (!event.hasRoom()) {
@@ -282,26 +286,27 @@ public final class ReplicaCore {
       acceptedDigest = frame.digest();
       effects.append(frame.baseOffset(), frame.endOffset(), frame.digest());
     }
-    learnHighWatermark(frame.highWatermark(), effects);
+    updateHighWatermark(frame.highWatermark(), effects);
   }
 
   private void nackGap(ReplicaEvent.AppendReceived event, ReplicaEffects effects) {
     long base = event.frame().baseOffset();
-    // Frames that follow the lost one say nothing new; one that begins no later than the one that
-    // was answered shows that the sender began again, and lost the first one again.
-    if (nackedEnd != acceptedEnd || base <= nackedFrame) {
+    // The frames after a lost one need no further NACK. A frame that starts at or before the
+    // rejected one shows that the sender has rewound, and that the first frame was lost again.
+    if (nackedEnd != acceptedEnd || base <= nackedFrameBase) {
       nackedEnd = acceptedEnd;
-      nackedFrame = base;
+      nackedFrameBase = base;
       nack(event.from(), Nack.Reason.GAP, effects);
     }
   }
 
   private void nack(NodeId to, Nack.Reason reason, ReplicaEffects effects) {
-    effects.send(to, new Nack(segment.id(), self.incarnation(), life, acceptedEnd, reason));
+    effects.send(
+        to, new Nack(segment.id(), self.incarnation(), processIncarnation, acceptedEnd, reason));
   }
 
   private void writerWrote(ReplicaEvent.WriterWrote event) {
-    check(isWriterHere, "I2 OneWriter", "a writer writes a follower's replica");
+    check(isWriterLocal, "I2 OneWriter", "a writer writes a follower's replica");
     check(
         fencingAttempt == 0 && !state.isSealed(),
         "I5 NoAckPastSeal",
@@ -318,11 +323,11 @@ public final class ReplicaCore {
     }
     durableEnd = endOffset;
     recordedEnd = Math.max(recordedEnd, endOffset);
-    damaged = behind(damaged, endOffset);
-    inDoubt = behind(inDoubt, endOffset);
+    damaged = marksFrom(damaged, endOffset);
+    inDoubt = marksFrom(inDoubt, endOffset);
     switch (state) {
       case UNOPENED, PREPARING, OPEN -> {
-        if (!isWriterHere) {
+        if (!isWriterLocal) {
           effects.acknowledge(durableEnd);
         }
       }
@@ -335,23 +340,24 @@ public final class ReplicaCore {
     expose(effects);
   }
 
-  /// A mark goes only when its range is rewritten and synced.
-  private static List<OffsetRange> behind(List<OffsetRange> marks, long endOffset) {
+  /// The parts of the marks at or above `endOffset`. A damaged or in-doubt mark is cleared only
+  /// when its range has been rewritten and synced.
+  private static List<OffsetRange> marksFrom(List<OffsetRange> marks, long endOffset) {
     if (marks.isEmpty()) {
       return marks;
     }
-    List<OffsetRange> left = new ArrayList<>();
+    List<OffsetRange> remaining = new ArrayList<>();
     for (OffsetRange mark : marks) {
       if (mark.to() > endOffset) {
-        left.add(new OffsetRange(Math.max(mark.from(), endOffset), mark.to()));
+        remaining.add(new OffsetRange(Math.max(mark.from(), endOffset), mark.to()));
       }
     }
-    return left;
+    return remaining;
   }
 
-  private void learnHighWatermark(long told, ReplicaEffects effects) {
-    if (told > highWatermark) {
-      highWatermark = told;
+  private void updateHighWatermark(long received, ReplicaEffects effects) {
+    if (received > highWatermark) {
+      highWatermark = received;
       expose(effects);
     }
   }
@@ -364,7 +370,7 @@ public final class ReplicaCore {
     }
   }
 
-  // ---- questions
+  // ---- status and leadership checks
 
   private void status(NodeId from, ReplicaEffects effects) {
     if (state != ReplicaState.FENCING) {
@@ -376,7 +382,7 @@ public final class ReplicaCore {
     return new Status(
             segment.id(),
             self.incarnation(),
-            life,
+            processIncarnation,
             isPrepared ? durableEnd : segment.baseOffset(),
             acceptedEnd,
             state.isSealed() ? Fenced.SEALED : fencedAttempt,
@@ -385,7 +391,7 @@ public final class ReplicaCore {
         .readableAt(effects.featureLevel());
   }
 
-  private void leadership(ReplicaEvent.LeadershipChecked event, ReplicaEffects effects) {
+  private void leadershipCheck(ReplicaEvent.LeadershipChecked event, ReplicaEffects effects) {
     effects.send(
         event.from(),
         new LeadershipReply(
@@ -406,7 +412,7 @@ public final class ReplicaCore {
     } else if (attempt < fencingAttempt) {
       refuse(from, attempt, FenceRefused.Reason.HIGHER_ATTEMPT, effects);
     } else if (attempt == fencedAttempt) {
-      // Asked again: the answer was lost, or comes from before a restart.
+      // A repeated fence: the response was lost, or the fence predates a restart.
       reportTo = from;
       reportWhenSettled(effects);
     } else if (state == ReplicaState.UNOPENED && !rules.mustCreateFenced()) {
@@ -427,13 +433,13 @@ public final class ReplicaCore {
 
   private void beginFence(long attempt, ReplicaEffects effects) {
     if (attempt == fencingAttempt) {
-      return; // On its way to the disk.
+      return; // This fence is already being persisted.
     }
     fencingAttempt = attempt;
     recovery = null;
-    requestId++; // What was asked for before is not wanted any more.
+    requestId++; // Ignore the responses to earlier fetches.
     reportTo = null;
-    if (isWriterHere) {
+    if (isWriterLocal) {
       effects.stopWriter(attempt);
     }
     become(ReplicaState.FENCING, "attempt " + attempt);
@@ -456,7 +462,7 @@ public final class ReplicaCore {
     isFencePersisting = false;
     fencedAttempt = Math.max(fencedAttempt, attempt);
     if (state != ReplicaState.FENCING) {
-      return; // SEALED came first.
+      return; // SEALED was applied first.
     }
     if (attempt < fencingAttempt) {
       persistFenceWhenSettled(effects);
@@ -512,7 +518,8 @@ public final class ReplicaCore {
     } else if (!rules.mayRecover(attempt, fencingAttempt)) {
       refuse(from, message, RecoverFailed.Reason.HIGHER_ATTEMPT, effects);
     } else if (attempt > fencedAttempt) {
-      // Durable before it is obeyed: an older attempt must find it, also after a restart.
+      // Persist the attempt before recovering for it, so that an older attempt is refused even
+      // after a restart.
       beginFence(attempt, effects);
       recovery = new Recovery(from, message);
     } else {
@@ -536,22 +543,22 @@ public final class ReplicaCore {
   }
 
   private void beginRecovery(ReplicaEffects effects) {
-    Recovery wanted = wanted();
+    Recovery current = currentRecovery();
     if (state != ReplicaState.RECOVERING) {
-      become(ReplicaState.RECOVERING, "to " + wanted.message().endOffset());
+      become(ReplicaState.RECOVERING, "to " + current.message().endOffset());
     }
-    if (acceptedEnd >= wanted.message().endOffset()) {
+    if (acceptedEnd >= current.message().endOffset()) {
       recoveredWhenDurable(effects);
     } else if (!isWritable) {
-      endRecovery(RecoverFailed.Reason.NEEDS_COPY, effects);
+      failRecovery(RecoverFailed.Reason.NEEDS_COPY, effects);
     } else if (isPrepared) {
       fetchNext(effects);
     } else {
-      effects.prepare(wanted.message().source());
+      effects.prepare(current.message().source());
     }
   }
 
-  private Recovery wanted() {
+  private Recovery currentRecovery() {
     if (recovery == null) {
       throw new BrokenInvariant("I7 SealedReplicated", "nothing to recover: " + this);
     }
@@ -559,7 +566,7 @@ public final class ReplicaCore {
   }
 
   private void fetchNext(ReplicaEffects effects) {
-    Recover message = wanted().message();
+    Recover message = currentRecovery().message();
     requestId++;
     effects.fetch(message.source(), requestId, acceptedEnd, message.endOffset());
   }
@@ -569,18 +576,18 @@ public final class ReplicaCore {
     if (state != ReplicaState.RECOVERING
         || fetched.requestId() != requestId
         || fetched.fromOffset() != acceptedEnd) {
-      return; // Of an older request.
+      return; // The response is for an earlier request.
     }
-    Recover message = wanted().message();
-    boolean isSame =
+    Recover message = currentRecovery().message();
+    boolean isConsistent =
         event.isValid()
             && fetched.nextOffset() <= message.endOffset()
             && (fetched.digest() == 0 || fetched.digest() == event.digest())
             && (fetched.nextOffset() < message.endOffset() || event.digest() == message.digest());
-    if (!isSame) {
-      endRecovery(RecoverFailed.Reason.DIGEST_DIFFERS, effects);
+    if (!isConsistent) {
+      failRecovery(RecoverFailed.Reason.DIGEST_DIFFERS, effects);
     } else if (!event.hasRoom()) {
-      endRecovery(RecoverFailed.Reason.NO_ROOM, effects);
+      failRecovery(RecoverFailed.Reason.NO_ROOM, effects);
     } else {
       acceptedEnd = fetched.nextOffset();
       acceptedDigest = event.digest();
@@ -593,12 +600,12 @@ public final class ReplicaCore {
 
   private void fetchFailed(long failedRequest, ReplicaEffects effects) {
     if (state == ReplicaState.RECOVERING && failedRequest == requestId) {
-      endRecovery(RecoverFailed.Reason.SOURCE_FAILED, effects);
+      failRecovery(RecoverFailed.Reason.SOURCE_FAILED, effects);
     }
   }
 
-  private void endRecovery(RecoverFailed.Reason reason, ReplicaEffects effects) {
-    Recovery failed = wanted();
+  private void failRecovery(RecoverFailed.Reason reason, ReplicaEffects effects) {
+    Recovery failed = currentRecovery();
     refuse(failed.from(), failed.message(), reason, effects);
     recovery = null;
     requestId++;
@@ -606,7 +613,7 @@ public final class ReplicaCore {
   }
 
   private void recoveredWhenDurable(ReplicaEffects effects) {
-    Recovery done = wanted();
+    Recovery done = currentRecovery();
     if (durableEnd != acceptedEnd || durableEnd < done.message().endOffset()) {
       return;
     }
@@ -630,12 +637,12 @@ public final class ReplicaCore {
     recovery = null;
     reportTo = null;
     requestId++;
-    if (isWriterHere) {
+    if (isWriterLocal) {
       effects.stopWriter(Fenced.SEALED);
     }
     become(ReplicaState.FINISHING, "SEALED at " + event.endOffset());
-    // Everything below L is committed.
-    learnHighWatermark(event.endOffset(), effects);
+    // Every record below the sealed end offset is committed.
+    updateHighWatermark(event.endOffset(), effects);
     finishWhenSettled(effects);
   }
 
@@ -675,7 +682,7 @@ public final class ReplicaCore {
   }
 
   private void delete(String reason, ReplicaEffects effects) {
-    if (isWriterHere && !state.isSealed()) {
+    if (isWriterLocal && !state.isSealed()) {
       effects.stopWriter(Fenced.SEALED);
     }
     become(ReplicaState.DELETED, reason);
