@@ -22,35 +22,37 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PVector;
 
-/// What a node's former life left behind, and what is to be done about it before it serves.
+/// The plan for the replicas that a node's previous incarnation left in its store. The node makes
+/// the plan before it serves.
 ///
-/// A restarted writer never resumes its segment. When this store is the whole replica set, the end
-/// that it recovered is the agreed end: it holds every acknowledged record, since each
-/// acknowledgement waited for exactly this store's sync. So such a segment is sealed here, at that
-/// end, and its successor opened with a new epoch. With several replicas nobody knows the end
-/// alone: the segment is left to a seal on failure, which the seal triggers start, and this store
-/// is one of those that are asked.
+/// A restarted writer never resumes its segment. If this store is the whole replica set, its
+/// recovered end is the segment's end: every acknowledgement waited for this store's sync, so the
+/// store holds every acknowledged record. The plan seals such a segment at that end, and opens the
+/// successor with a new epoch. With several replicas, no single store knows the end. The seal
+/// triggers then start a seal on failure, in which this store is one of the fenced replicas.
 ///
-/// A copy of an unsealed segment stays as it is: it takes appends, fences and recovery writes
-/// again.
+/// A replica of any other unsealed segment is left unchanged. It accepts appends, fences and
+/// recovery writes again.
 ///
-/// A copy is deleted only when the metadata took it away: its segment left the chain, or was sealed
-/// without this store while the copy here is not whole or enough others are listed. A whole one
-/// that others are still wanted beside stays: the former life may have offered it
-/// (`ReplaceReplica`). The metadata that is planned with must hold this life's registration: it is
-/// then newer than all that the former life knew.
+/// A replica is deleted only if the metadata has removed it. Either its segment has left the chain,
+/// or the segment was sealed without this store and the replica is incomplete or superfluous. A
+/// complete replica of an under-replicated segment is kept, because the previous incarnation may
+/// have proposed it with `ReplaceReplica`. The metadata for the plan must include this
+/// incarnation's registration, which makes it newer than anything that the previous incarnation
+/// knew.
 ///
-/// The output of a pending rewrite stays although no chain lists it yet.
+/// The output of a pending rewrite is kept, although no chain lists it yet.
 ///
-/// @param toSeal what the metadata log has to be told, in partition order
-/// @param toFinish segments that the metadata log knows (or will know) as sealed and that have no
-///   footer yet
-/// @param toComplete final copies of which something is missing here that other stores hold
-/// @param toDelete segments that no partition lists any more, or that were sealed without this
+/// @param toSeal the seals to propose to the metadata log, in partition order
+/// @param toFinish the segments without a footer that are sealed in the metadata, or are about to
+///   be
+/// @param toComplete the final replicas that lack records which other stores hold
+/// @param toDelete the segments that no partition lists any more, or that were sealed without this
 ///   store
-/// @param unheardOf segments that are newer than all that the metadata knows: it was set back, and
-///   its ids would be given out again
-/// @param troubles what a human must know; each names partition, segment and offsets
+/// @param unheardOf the segments that are newer than any in the metadata. The metadata has been
+///   rolled back, and would assign their ids again
+/// @param troubles the problems to report to an operator; each names the partition, the segment and
+///   any affected offsets
 public record StartupRecovery(
     List<SealAndOpenItem> toSeal,
     List<Finish> toFinish,
@@ -59,13 +61,12 @@ public record StartupRecovery(
     List<SegmentId> unheardOf,
     List<String> troubles) {
 
-  /// What a store's recovery says of a segment without a footer.
+  /// The result of the store's recovery for a segment without a footer.
   ///
-  /// @param endOffset end of its readable, durable prefix
-  /// @param digest chain digest there
-  /// @param inDoubt offsets of the last group before a crash that cannot be read; empty if from =
-  ///   to
-  /// @param damaged acknowledged offsets below the end that cannot be read
+  /// @param endOffset the end of the segment's durable records
+  /// @param digest the chain digest at `endOffset`
+  /// @param inDoubt the unreadable offsets of the last commit group before a crash; may be empty
+  /// @param damaged the acknowledged offsets below `endOffset` that are unreadable
   public record Recovered(
       SegmentId id, long endOffset, long digest, Offsets inDoubt, List<Offsets> damaged) {
     public Recovered {
@@ -78,15 +79,15 @@ public record StartupRecovery(
 
   /// A footer to write.
   ///
-  /// @param chain of its partition, as it was before this life
-  /// @param index of the segment in it
+  /// @param chain the partition's segment chain, as it was before this incarnation changed it
+  /// @param index the segment's index in `chain`
   public record Finish(
       SegmentId segment, long endOffset, PVector<SegmentRecord> chain, int index) {}
 
-  /// A final copy that is not whole.
+  /// A final replica that needs repair.
   ///
-  /// @param missing offsets that cannot be read here, in order, not empty
-  /// @param sources other final replicas, never empty
+  /// @param missing the offsets that this store cannot read, in order; never empty
+  /// @param sources the other final replicas; never empty
   public record Complete(
       PartitionId partition,
       SegmentId segment,
@@ -109,11 +110,11 @@ public record StartupRecovery(
     troubles = List.copyOf(troubles);
   }
 
-  /// Plans. Decides only from its arguments.
+  /// Makes the plan. The result depends only on the arguments.
   ///
-  /// @param self this life of this process
+  /// @param self this process incarnation
   /// @param replica this store
-  /// @param held every segment in the store, footers or not
+  /// @param held every segment in the store, with or without a footer
   public static StartupRecovery plan(
       MetadataState metadata,
       WriterId self,
@@ -123,9 +124,9 @@ public record StartupRecovery(
     return plan(metadata, self, replica, recovered, held, true);
   }
 
-  /// As above.
+  /// Makes the plan, optionally with a planted bug.
   ///
-  /// @param keepsPendingOutputs false only where a simulation plants that bug
+  /// @param keepsPendingOutputs false only in a simulation that plants that bug
   public static StartupRecovery plan(
       MetadataState metadata,
       WriterId self,
@@ -179,14 +180,14 @@ public record StartupRecovery(
       for (int index = 0; index < partition.chain().size(); index++) {
         SegmentRecord segment = partition.chain().get(index);
         if (segment.state() instanceof SegmentState.Sealed sealed) {
-          sealedBefore(topic, id, partition.chain(), index, sealed);
+          planSealed(topic, id, partition.chain(), index, sealed);
         } else if (!segment.writer().equals(self) || !segment.replicas().contains(replica)) {
-          unsealed(id, partition.chain(), index);
+          planUnsealed(id, partition.chain(), index);
         }
       }
     }
 
-    private void sealedBefore(
+    private void planSealed(
         TopicRecord topic,
         PartitionId id,
         PVector<SegmentRecord> chain,
@@ -195,18 +196,19 @@ public record StartupRecovery(
       SegmentRecord segment = chain.get(index);
       Recovered found = recovered.get(segment.id());
       if (!sealed.replicas().contains(replica)) {
-        sealedWithoutThisStore(topic, segment, sealed, found);
+        planUnlisted(topic, segment, sealed, found);
         return;
       }
       if (found == null && held.contains(segment.id())) {
-        return; // It has its footer.
+        return; // The replica already has its footer.
       }
       long end = found == null ? segment.baseOffset() : found.endOffset();
       List<Offsets> missing = missing(found, end, sealed.endOffset());
       List<ReplicaId> sources =
           sealed.replicas().stream().filter(other -> !other.equals(replica)).toList();
       if (missing.isEmpty() && segment.isRewritten()) {
-        // Its footer is lost, and the producer state in it does not follow from its batches.
+        // The footer is lost, and a rewritten segment's producer state cannot be rebuilt from its
+        // batches.
         missing = List.of(new Offsets(segment.baseOffset(), sealed.endOffset()));
       }
       if (!missing.isEmpty() && !sources.isEmpty()) {
@@ -247,7 +249,7 @@ public record StartupRecovery(
       return missing;
     }
 
-    private void sealedWithoutThisStore(
+    private void planUnlisted(
         TopicRecord topic,
         SegmentRecord segment,
         SegmentState.Sealed sealed,
@@ -255,19 +257,19 @@ public record StartupRecovery(
       if (!held.contains(segment.id())) {
         return;
       }
-      boolean isWhole =
+      boolean isComplete =
           found == null || (found.endOffset() >= sealed.endOffset() && found.damaged().isEmpty());
-      if (!isWhole
+      if (!isComplete
           || ReplicaDisposition.isSuperfluous(sealed, replica, topic.replicationFactor())) {
         toDelete.add(segment.id());
       }
     }
 
-    private void unsealed(PartitionId id, PVector<SegmentRecord> chain, int index) {
+    private void planUnsealed(PartitionId id, PVector<SegmentRecord> chain, int index) {
       SegmentRecord segment = chain.get(index);
       boolean isOwn = segment.writer().node().equals(self.node());
-      boolean isOnlyCopy = segment.replicas().size() == 1;
-      if (isOwn && isOnlyCopy) {
+      boolean isOnlyReplica = segment.replicas().size() == 1;
+      if (isOwn && isOnlyReplica) {
         seal(id, chain, index);
       }
     }
@@ -275,7 +277,7 @@ public record StartupRecovery(
     private void seal(PartitionId id, PVector<SegmentRecord> chain, int index) {
       SegmentRecord segment = chain.get(index);
       if (!segment.replicas().contains(replica)) {
-        // To find nothing here says nothing about what was acknowledged there.
+        // This store cannot tell what the node's previous store acknowledged.
         troubles.add(
             name(id, segment.id())
                 + ": was written to another store of this node, which is gone; the partition is not"

@@ -13,28 +13,31 @@ import io.floe.model.metadata.SegmentState.Sealed;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Completes this node's copy of a sealed segment from another one: a lost copy anew, a short or
-/// damaged one from where it is bad, a lagging one from where it stood. What the metadata lists
-/// already only has to be completed; anything else proposes itself by `ReplaceReplica`.
+/// Repairs this node's replica of a sealed segment from another replica. It copies a lost replica
+/// in full, an incomplete or lagging one from its end, and a damaged one from its first bad offset.
+/// A replica that the metadata already lists only needs its data. Any other is then proposed with
+/// `ReplaceReplica`.
 ///
-/// What it holds to:
-/// - Nothing is proposed before [B, L) is synced with digest D and the footer is durable (I7).
-/// - A proposal of unknown outcome is followed by reading the metadata; until the outcome is read
-///   the copy stays.
-/// - The copy is deleted only after the replica list has changed, which ends every earlier offer. A
-///   refusal does not: another proposal, even of an earlier repair, may still be on its way.
-/// - Where another repair was quicker and nothing is wanted any more, the copy is dropped on that
-///   very entry: whoever deletes superfluous copies judges by the same one.
-/// - A chunk whose digest differs is not written; a copy whose prefix does not fit is written again
-///   from the base.
+/// Invariants:
+/// - Nothing is proposed until the whole segment is synced with the sealed digest, and the footer
+///   is durable (I7).
+/// - If a proposal's outcome is unknown, the repair reads the metadata. It keeps the replica until
+///   it knows the outcome.
+/// - The replica is deleted only after the replica list has changed, which invalidates every
+///   earlier proposal. A refusal is not enough: another proposal, even of an earlier repair, may
+///   still be in flight.
+/// - If another repair finishes first and makes this replica unnecessary, the replica is deleted on
+///   that same metadata entry. The removal of superfluous replicas decides by the same entry.
+/// - A chunk with a wrong digest is not written. A replica whose prefix does not match is rewritten
+///   from the base offset.
 ///
-/// Thread-safety: none. Errors: [BrokenInvariant] when an event cannot be true. Source:
+/// Thread-safety: none. Errors: [BrokenInvariant] if an event violates an invariant. Source:
 /// `docs/internals/replication.md`.
 public final class RepairCore {
   private final SegmentDescription segment;
   private final ReplicaId self;
   private final @Nullable ReplicaId replaced;
-  private final int wished;
+  private final int replicationFactor;
   private final RepairTrace trace;
   private final boolean hasBadTail;
 
@@ -42,40 +45,41 @@ public final class RepairCore {
   private Sealed sealed;
   private List<NodeId> sources = List.of();
 
-  /// Index of the one that is read: the first, after each failure the next.
+  /// The index of the current source. The repair starts with the first, and takes the next after
+  /// each failure.
   private int source = -1;
 
   private boolean isPrepared;
-  private boolean wasCut;
+  private boolean wasTruncated;
   private long acceptedEnd;
   private long acceptedDigest;
   private long durableEnd;
   private long requestId;
   private boolean isRefused;
 
-  /// The newest state on which this repair or an earlier one may have offered the copy.
-  private Sealed offeredOn;
+  /// The newest state on which this repair or an earlier one may have proposed the replica.
+  private Sealed proposedOn;
 
   private boolean isStepping;
 
-  /// @param start what the store has of the segment
-  /// @param sealed as this node has it applied
-  /// @param replaced who is to leave the list for this store, or null when it only grows
-  /// @param wished how many copies the topic wants
+  /// @param start the state of the replica in the store
+  /// @param sealed the segment's state in this node's applied metadata
+  /// @param replaced the replica that this store replaces in the list, or null if it is only added
+  /// @param replicationFactor the topic's replication factor
   public RepairCore(
       SegmentDescription segment,
       ReplicaId self,
       ReplicaStart start,
       Sealed sealed,
       @Nullable ReplicaId replaced,
-      int wished,
+      int replicationFactor,
       RepairTrace trace) {
     this.segment = segment;
     this.self = self;
     this.sealed = sealed;
-    offeredOn = sealed;
+    proposedOn = sealed;
     this.replaced = replaced;
-    this.wished = wished;
+    this.replicationFactor = replicationFactor;
     this.trace = trace;
     isPrepared = start.isPrepared();
     acceptedEnd = start.durableEnd();
@@ -88,12 +92,12 @@ public final class RepairCore {
     return state;
   }
 
-  /// Chain digest at the end of what was written.
+  /// The chain digest at the end of the written records.
   public long acceptedDigest() {
     return acceptedDigest;
   }
 
-  /// Takes one event and says what is to be done.
+  /// Handles one event and emits its effects.
   public void step(RepairEvent event, RepairEffects effects) {
     if (isStepping) {
       throw new BrokenInvariant("one step at a time", "an effect called the repair");
@@ -131,7 +135,7 @@ public final class RepairCore {
         }
       }
       case RepairEvent.StateApplied e -> stateApplied(e.state(), effects);
-      case RepairEvent.Gone e -> drop("left the chain", effects);
+      case RepairEvent.Gone e -> deleteReplica("left the chain", effects);
       case RepairEvent.ProposalUnknown e -> readOutcome(effects);
       case RepairEvent.ProposalRefused e -> {
         isRefused = true;
@@ -152,9 +156,9 @@ public final class RepairCore {
     }
     sources = from;
     source = (source + 1) % from.size();
-    if (hasBadTail && !wasCut) {
+    if (hasBadTail && !wasTruncated) {
       effects.rewriteFrom(acceptedEnd);
-      wasCut = true;
+      wasTruncated = true;
     }
     if (isPrepared) {
       copy(effects);
@@ -166,10 +170,10 @@ public final class RepairCore {
 
   private void copy(RepairEffects effects) {
     become(RepairState.COPYING, "from " + acceptedEnd);
-    copyOn(effects);
+    continueCopy(effects);
   }
 
-  private void copyOn(RepairEffects effects) {
+  private void continueCopy(RepairEffects effects) {
     if (acceptedEnd < sealed.endOffset()) {
       requestId++;
       effects.fetch(sources.get(source), requestId, acceptedEnd, sealed.endOffset());
@@ -191,7 +195,7 @@ public final class RepairCore {
       failed("bad bytes from node " + sources.get(source), effects);
     } else if ((fetched.digest() != 0 && fetched.digest() != event.digest())
         || (isLast && event.digest() != sealed.digest())) {
-      // Either of the two is wrong; what is here cannot be told from what comes.
+      // Either the local prefix or the fetched chunk is wrong, and the digest does not show which.
       rewrite(effects);
       failed("node " + sources.get(source) + " has another digest", effects);
     } else {
@@ -199,7 +203,7 @@ public final class RepairCore {
       acceptedDigest = event.digest();
       effects.append(fetched.fromOffset(), fetched.nextOffset(), event.digest());
       if (!isLast) {
-        copyOn(effects);
+        continueCopy(effects);
       }
     }
   }
@@ -213,11 +217,11 @@ public final class RepairCore {
 
   private void durable(long endOffset, RepairEffects effects) {
     if (endOffset > acceptedEnd) {
-      return; // Of what was dropped meanwhile.
+      return; // The sync was for records that have since been truncated.
     }
     durableEnd = Math.max(durableEnd, endOffset);
     if (state == RepairState.COPYING && acceptedEnd >= sealed.endOffset()) {
-      copyOn(effects);
+      continueCopy(effects);
     }
   }
 
@@ -241,7 +245,7 @@ public final class RepairCore {
 
   private void stateApplied(SegmentState applied, RepairEffects effects) {
     if (!(applied instanceof Sealed now)) {
-      return; // An older version; this repair began at SEALED.
+      return; // The state is stale, because a repair starts only after SEALED.
     }
     if (now.endOffset() != sealed.endOffset() || now.digest() != sealed.digest()) {
       throw new BrokenInvariant("I6 SealOnce", now + " after " + sealed);
@@ -252,40 +256,41 @@ public final class RepairCore {
       if (state == RepairState.PROPOSING) {
         end(true, "listed", effects);
       }
-    } else if (wasListed || !isStillWanted()) {
-      giveUp("not wanted", effects);
+    } else if (wasListed || !isStillNeeded()) {
+      abandon("not wanted", effects);
     } else if (state == RepairState.PROPOSING) {
-      if (isRefused && now.equals(offeredOn)) {
-        giveUp("refused", effects);
+      if (isRefused && now.equals(proposedOn)) {
+        abandon("refused", effects);
       } else {
         propose(effects);
       }
     }
   }
 
-  /// Another repair may have changed the list meanwhile.
-  private boolean isStillWanted() {
+  /// Whether the replica is still needed. Another repair may have changed the replica list.
+  private boolean isStillNeeded() {
     return replaced == null
-        ? !ReplicaDisposition.isSuperfluous(sealed, self, wished)
+        ? !ReplicaDisposition.isSuperfluous(sealed, self, replicationFactor)
         : sealed.replicas().contains(replaced);
   }
 
   private void propose(RepairEffects effects) {
     isRefused = false;
-    offeredOn = sealed;
+    proposedOn = sealed;
     effects.proposeReplaceReplica(sealed, replaced);
   }
 
-  /// A copy that stays is deleted at the next change of the list or the next start.
-  private void giveUp(String reason, RepairEffects effects) {
-    if (sealed.equals(offeredOn)) {
+  /// Ends the repair, and deletes the replica unless a proposal for it may still be applied. A
+  /// replica that is kept is deleted at the next change of the replica list or the next startup.
+  private void abandon(String reason, RepairEffects effects) {
+    if (sealed.equals(proposedOn)) {
       end(false, reason, effects);
     } else {
-      drop(reason, effects);
+      deleteReplica(reason, effects);
     }
   }
 
-  private void drop(String reason, RepairEffects effects) {
+  private void deleteReplica(String reason, RepairEffects effects) {
     effects.delete();
     end(false, reason, effects);
   }
@@ -295,10 +300,10 @@ public final class RepairCore {
     effects.done(isListed);
   }
 
-  private void failed(String why, RepairEffects effects) {
+  private void failed(String reason, RepairEffects effects) {
     requestId++;
-    become(RepairState.IDLE, why);
-    effects.failed(why);
+    become(RepairState.IDLE, reason);
+    effects.failed(reason);
   }
 
   private void become(RepairState to, String reason) {

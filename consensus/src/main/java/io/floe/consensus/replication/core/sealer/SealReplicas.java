@@ -11,27 +11,27 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What the copies of a segment reported in one attempt, and the end that follows from it.
+/// The fence reports of one seal attempt, and the end offset L that follows from them.
 final class SealReplicas {
   private final SegmentDescription segment;
   private final SealerRules rules;
 
-  /// By place in R, so that every run sees them in one order.
+  /// Keyed by index in the replica set, so that the iteration order is deterministic.
   private final Map<Integer, FenceReport> reports = new TreeMap<>();
 
-  /// What follows from the reports.
+  /// The conclusion from the reports so far.
   sealed interface Verdict {
-    /// Where the segment ends.
+    /// The segment's end is known.
     ///
-    /// @param endOffset L
-    /// @param digest D
-    /// @param countedShort copies in doubt at L that count as short
+    /// @param endOffset the end offset L
+    /// @param digest the chain digest at L
+    /// @param countedShort the replicas that are in doubt at L, and are treated as ending there
     record End(long endOffset, long digest, List<ReplicaId> countedShort) implements Verdict {}
 
-    /// More reports may tell.
+    /// The end is not known yet, and further reports may decide it.
     record Wait(String why) implements Verdict {}
 
-    /// All have reported, and the record at L may have been acked.
+    /// Every replica that is not lost has reported, and the record at L may have been acknowledged.
     record Stuck(String why) implements Verdict {}
   }
 
@@ -52,7 +52,7 @@ final class SealReplicas {
     return reports.get(replica);
   }
 
-  /// The largest offset that any copy may hold, as far as was reported.
+  /// The largest end offset that any replica may have, according to the reports.
   long highestKnown() {
     long highest = segment.baseOffset();
     for (FenceReport report : reports.values()) {
@@ -61,7 +61,7 @@ final class SealReplicas {
     return highest;
   }
 
-  /// The end of the longest readable prefix, whether or not more may have been acked.
+  /// The end of the longest readable prefix, even if later records may have been acknowledged.
   Verdict.End longest() {
     FenceReport best = null;
     for (FenceReport report : reports.values()) {
@@ -80,20 +80,21 @@ final class SealReplicas {
     return new Verdict.End(best.endOffset(), best.digest(), List.of());
   }
 
-  /// As [#longest()]; the base when nobody reported.
+  /// Like [#longest()], but returns the base offset if no replica has reported.
   Verdict.End longestOrNone() {
     return reports.isEmpty()
         ? new Verdict.End(segment.baseOffset(), ChainDigest.start(segment.id().value()), List.of())
         : longest();
   }
 
-  /// Judges what has been reported.
+  /// Decides whether the reports determine the segment's end.
   ///
-  /// A store that is lost for good may have held the record at L, like one that does not answer;
-  /// but nobody waits for it. Without that one lost store and one copy in doubt, of which neither
-  /// could have made a commit without the other, would block the seal for ever.
+  /// A permanently lost store may have held the record at L, like a store that has not responded,
+  /// but the sealer does not wait for it. Otherwise one lost store and one in-doubt replica,
+  /// neither of which could have committed the record without the other, would block the seal
+  /// forever.
   ///
-  /// @param lost stores of R that will never answer
+  /// @param lost the stores of the replica set that will never respond
   Verdict judge(List<ReplicaId> lost) {
     int quorum = rules.recoveryQuorum(segment.replicas().size(), segment.ackQuorum());
     if (reports.size() < quorum || reports.isEmpty()) {
@@ -101,38 +102,38 @@ final class SealReplicas {
     }
     Verdict.End longest = longest();
     long end = longest.endOffset();
-    List<ReplicaId> unsure = new ArrayList<>();
+    List<ReplicaId> damaged = new ArrayList<>();
     List<ReplicaId> inDoubt = new ArrayList<>();
-    long toldHighWatermark = 0;
+    long reportedHighWatermark = 0;
     for (Map.Entry<Integer, FenceReport> entry : reports.entrySet()) {
       FenceReport report = entry.getValue();
-      toldHighWatermark = Math.max(toldHighWatermark, report.highWatermark());
+      reportedHighWatermark = Math.max(reportedHighWatermark, report.highWatermark());
       if (rules.mayHaveAcked(report, end)) {
         ReplicaId replica = segment.replicas().get(entry.getKey());
-        (rules.countsAsShort(report) ? inDoubt : unsure).add(replica);
+        (rules.countsAsShort(report) ? inDoubt : damaged).add(replica);
       }
     }
     int unanswered = segment.replicas().size() - reports.size();
-    int lostForGood = 0;
+    int lostStores = 0;
     for (int i = 0; i < segment.replicas().size(); i++) {
-      lostForGood += reports.get(i) == null && lost.contains(segment.replicas().get(i)) ? 1 : 0;
+      lostStores += reports.get(i) == null && lost.contains(segment.replicas().get(i)) ? 1 : 0;
     }
-    boolean isMoreToCome = unanswered > lostForGood;
-    int atMost = unsure.size() + inDoubt.size() + unanswered;
+    boolean isReportOutstanding = unanswered > lostStores;
+    int possibleHolders = damaged.size() + inDoubt.size() + unanswered;
     String why = null;
-    if (toldHighWatermark > end) {
+    if (reportedHighWatermark > end) {
       why =
           "a replica was told the high watermark "
-              + toldHighWatermark
+              + reportedHighWatermark
               + ", readable is only "
               + end;
-    } else if (rules.mayBeCommitted(unsure.size() + lostForGood, segment.ackQuorum())
-        || (isMoreToCome && rules.mayBeCommitted(atMost, segment.ackQuorum()))) {
+    } else if (rules.mayBeCommitted(damaged.size() + lostStores, segment.ackQuorum())
+        || (isReportOutstanding && rules.mayBeCommitted(possibleHolders, segment.ackQuorum()))) {
       why =
           "the record at "
               + end
               + " may have been acked: "
-              + unsure
+              + damaged
               + " damaged there, "
               + inDoubt
               + " in doubt, "
@@ -140,9 +141,9 @@ final class SealReplicas {
               + " not answering";
     }
     if (why != null) {
-      return isMoreToCome ? new Verdict.Wait(why) : new Verdict.Stuck(why);
+      return isReportOutstanding ? new Verdict.Wait(why) : new Verdict.Stuck(why);
     }
-    boolean needsDoubt = atMost >= segment.ackQuorum();
-    return new Verdict.End(end, longest.digest(), needsDoubt ? inDoubt : List.of());
+    boolean dependsOnDoubt = possibleHolders >= segment.ackQuorum();
+    return new Verdict.End(end, longest.digest(), dependsOnDoubt ? inDoubt : List.of());
   }
 }

@@ -17,27 +17,32 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// One node's part in sealing one segment on failure: fences the copies, finds the end L that
-/// covers everything that was acked, has enough copies completed to L, and commits the seal
-/// together with the segment that follows. A shell runs up to 1,000 of them and merges their
-/// proposals.
+/// One node's role in sealing one segment after a failure. The sealer fences the replicas and finds
+/// an end offset L that covers every acknowledged record. It then has enough replicas recovered up
+/// to L, and commits the seal together with the next segment. A shell runs up to 1,000 sealers and
+/// merges their proposals.
 ///
-/// What it holds to:
-/// - Every attempt has a number that the metadata gave it; answers to another one are dropped.
-/// - L is the largest end that any of at least Qr fenced copies can read; not while so many others
-///   may have acked the record there that it may have been committed.
-/// - L and D stay for the whole attempt, whatever comes later.
-/// - The commit names at least Qa copies that hold [B, L), synced, and fails unless the segment is
-///   still at this attempt. Of an unknown outcome the metadata is read.
-/// - From feature level 6, if no other store can be completed, the commit names one replica fewer
+/// B is the segment's base offset, D the chain digest at L, R the replica set, Qa the ack quorum
+/// and Qr the recovery quorum.
+///
+/// Invariants:
+/// - The metadata assigns each attempt its number. Responses for another attempt are dropped.
+/// - L is the largest readable end among at least Qr fenced replicas. The sealer does not choose L
+///   while enough replicas may have acknowledged the record at L to have committed it. Only an
+///   operator's forced seal overrides this rule.
+/// - Once chosen, L and D do not change during the attempt.
+/// - The commit lists at least Qa replicas that have synced [B, L), unless the segment is empty. It
+///   fails unless the segment is still at this attempt. If its outcome is unknown, the sealer reads
+///   the metadata.
+/// - From feature level 6, if no other store can be completed, the commit lists one replica fewer
 ///   for each damaged one, but at least one. Repair restores the others after the seal.
-/// - Another node's attempt is replaced only when that node is gone or shows no progress, after a
-///   random delay that grows with the attempts.
+/// - The sealer takes over from another node only when that node is gone or makes no progress,
+///   after a random delay that grows with the number of attempts.
 ///
-/// See [SealerState] for the transitions. The same class runs in the actor and in the simulator.
+/// See [SealerState] for the transitions. The actor and the simulator run the same class.
 ///
-/// Thread-safety: none. Errors: [BrokenInvariant] when copies contradict each other; the node must
-/// stop. Source: `docs/internals/replication.md`.
+/// Thread-safety: none. Errors: [BrokenInvariant] if replicas contradict each other; the node must
+/// then stop. Source: `docs/internals/replication.md`.
 public final class SealerCore {
   private final SegmentDescription segment;
   private final NodeId self;
@@ -48,25 +53,25 @@ public final class SealerCore {
   private SealerState state = SealerState.WATCHING;
   private SegmentState applied = new SegmentState.Open();
   private long metadataVersion;
-  private boolean isWanted;
+  private boolean isRequested;
   private boolean isSealerLost;
   private boolean isStepping;
   private long nowNanos;
-  private long draw;
+  private long randomDraw;
 
-  /// When something was last sent or heard that is to be repeated.
+  /// The start of the resend timeout for the current request.
   private long sentNanos;
 
-  /// When the named sealer may be replaced; -1 while it is not decided.
+  /// When this node may take over from the current sealer; -1 if no time has been chosen.
   private long takeoverNanos = -1;
 
   private List<ReplicaId> alive = List.of();
   private List<ReplicaId> lost = List.of();
   private FeatureLevel featureLevel = FeatureLevel.INITIAL;
 
-  // Of the attempt.
+  // The state of the current attempt.
   private long attempt;
-  private SealReplicas copies;
+  private SealReplicas reports;
   private SealReplicas.Verdict.@Nullable End end;
   private final List<ReplicaId> complete = new ArrayList<>();
   private final List<Recovery> recoveries = new ArrayList<>();
@@ -74,28 +79,29 @@ public final class SealerCore {
   /// Damaged replicas. Only a repair after the seal can replace them.
   private final List<ReplicaId> damaged = new ArrayList<>();
 
-  /// Since when enough copies are complete; -1 while they are not.
-  private long enoughNanos = -1;
+  /// Since when enough replicas have been complete; -1 while too few are.
+  private long quorumSinceNanos = -1;
 
-  /// Offsets to leave out when the end has to be forced; -1 while nobody gave anything up.
+  /// The number of offsets to skip if the end is forced; -1 unless an operator has forced the seal.
   private long forcedJump = -1;
 
-  /// When the fences of the attempt were sent first.
-  private long attemptNanos;
+  /// When the fences of this attempt were first sent.
+  private long attemptStartNanos;
 
-  /// Whether the end follows from an operator's act alone.
+  /// Whether an operator forced the end, because the reports do not prove it.
   private boolean isEndForced;
 
   private @Nullable SealProposal proposal;
-  private String blockedFor = "";
+  private String blockedReason = "";
 
-  /// A copy that is being completed.
+  /// A replica that is being recovered up to L.
   private static final class Recovery {
     private final ReplicaId target;
     private int source;
     private long sentNanos;
 
-    /// At its last answer. It is asked on, since there may be room again; but not waited for.
+    /// Whether the target's last response reported a full disk. The sealer keeps retrying, because
+    /// space may become free, but does not count on this target.
     private boolean isFull;
 
     private Recovery(ReplicaId target) {
@@ -114,7 +120,7 @@ public final class SealerCore {
     this.settings = settings;
     this.rules = rules;
     this.trace = trace;
-    copies = new SealReplicas(segment, rules);
+    reports = new SealReplicas(segment, rules);
   }
 
   public SegmentDescription segment() {
@@ -125,28 +131,28 @@ public final class SealerCore {
     return state;
   }
 
-  /// The attempt that is or was this node's last one; 0 before the first.
+  /// The number of this node's current or last attempt; 0 before the first.
   public long attempt() {
     return attempt;
   }
 
-  /// Where the segment ends, as this attempt found it; -1 before.
+  /// The end offset that this attempt has found, or -1 if it has found none yet.
   public long foundEnd() {
     return end == null ? -1 : end.endOffset();
   }
 
-  /// Members of R whose reports this attempt has.
+  /// The members of the replica set that have reported in this attempt.
   public List<ReplicaId> answered() {
     List<ReplicaId> answered = new ArrayList<>();
     for (int i = 0; i < segment.replicas().size(); i++) {
-      if (copies.of(i) != null) {
+      if (reports.of(i) != null) {
         answered.add(segment.replicas().get(i));
       }
     }
     return answered;
   }
 
-  /// Takes one event and says what is to be done.
+  /// Handles one event and emits its effects.
   public void step(SealerEvent event, SealerEffects effects) {
     if (isStepping) {
       throw new BrokenInvariant("one step at a time", "an effect called the sealer");
@@ -156,7 +162,7 @@ public final class SealerCore {
     }
     isStepping = true;
     switch (event) {
-      case SealerEvent.Wanted e -> wanted(e.reason(), effects);
+      case SealerEvent.Wanted e -> sealRequested(e.reason(), effects);
       case SealerEvent.TakeOver e -> takeOver(e.reason(), effects);
       case SealerEvent.StateApplied e -> stateApplied(e, effects);
       case SealerEvent.Gone e -> done(isOwnEmptySeal(), "left the chain", effects);
@@ -164,21 +170,21 @@ public final class SealerCore {
       case SealerEvent.ProposalRefused e -> proposalRefused(e.cause(), effects);
       case SealerEvent.Alive e -> {
         alive = e.stores();
-        goOn(effects);
+        advance(effects);
       }
       case SealerEvent.Lost e -> {
         lost = e.stores();
-        goOn(effects);
+        advance(effects);
       }
       case SealerEvent.LevelApplied e -> {
         featureLevel = e.level();
-        goOn(effects);
+        advance(effects);
       }
       case SealerEvent.Placed e -> placed(e.next(), effects);
       case SealerEvent.Reported e -> reported(e.from(), e.report(), effects);
       case SealerEvent.Refused e -> {
-        // Another life of the store, an attempt that the metadata will show, or a seal that it
-        // will: nothing of it counts.
+        // A refusal needs no action. It comes from another store incarnation, or reports a higher
+        // attempt or a seal that the metadata will show.
       }
       case SealerEvent.CopyRecovered e -> recovered(e.from(), e.recovered(), effects);
       case SealerEvent.CopyFailed e -> failed(e.from(), e.failure(), effects);
@@ -189,8 +195,9 @@ public final class SealerCore {
       }
       case SealerEvent.ForceSeal e -> {
         forcedJump = e.jump();
-        takeOver("forced", effects); // Whoever seals it cannot, or nobody would have asked.
-        goOn(effects);
+        // An operator forces a seal only if the current sealer cannot finish it.
+        takeOver("forced", effects);
+        advance(effects);
       }
       case SealerEvent.Tick e -> tick(e, effects);
     }
@@ -199,25 +206,26 @@ public final class SealerCore {
 
   // ---- attempts
 
-  private void wanted(String reason, SealerEffects effects) {
-    isWanted = true;
+  private void sealRequested(String reason, SealerEffects effects) {
+    isRequested = true;
     if (state != SealerState.WATCHING) {
       return;
     }
-    if (applied instanceof SegmentState.Open || isNamedSelf()) {
-      // Named as in a former life: that attempt's answers went to another process.
+    if (applied instanceof SegmentState.Open || isCurrentSealer()) {
+      // If the metadata names this node, the attempt is that of an earlier incarnation. Its
+      // responses went to that process, so a new attempt is needed.
       begin(reason, effects);
     }
   }
 
   private void takeOver(String reason, SealerEffects effects) {
-    isWanted = true;
+    isRequested = true;
     if (state == SealerState.WATCHING) {
       begin(reason, effects);
     }
   }
 
-  private boolean isNamedSelf() {
+  private boolean isCurrentSealer() {
     return applied instanceof SegmentState.Sealing sealing && sealing.sealer().equals(self);
   }
 
@@ -233,7 +241,7 @@ public final class SealerCore {
 
   private void stateApplied(SealerEvent.StateApplied event, SealerEffects effects) {
     if (event.metadataVersion() < metadataVersion) {
-      return; // A read that another one overtook.
+      return; // A newer version has already been applied.
     }
     SegmentState before = applied;
     applied = event.state();
@@ -248,7 +256,7 @@ public final class SealerCore {
 
   private void openApplied(SealerEffects effects) {
     if (state == SealerState.BEGINNING) {
-      // It was read again, and the proposal is not there.
+      // The metadata was read again, and the proposal has not been applied.
       sentNanos = nowNanos;
       effects.proposeBeginSeal(0);
     }
@@ -257,8 +265,8 @@ public final class SealerCore {
   private void sealingApplied(
       SegmentState.Sealing sealing, boolean isChanged, SealerEffects effects) {
     if (sealing.sealer().equals(self) && sealing.attempt() > attempt) {
-      if (state == SealerState.WATCHING && !isWanted) {
-        // Of a former life of this process.
+      if (state == SealerState.WATCHING && !isRequested) {
+        // The attempt belongs to an earlier incarnation of this node.
         begin("named in a previous incarnation", effects);
       } else if (state != SealerState.BEGINNING || isChanged) {
         beginAttempt(sealing.attempt(), effects);
@@ -266,7 +274,7 @@ public final class SealerCore {
         effects.proposeBeginSeal(sealing.attempt());
       }
     } else if (sealing.sealer().equals(self)) {
-      // Still at this attempt: what was proposed is not applied.
+      // The segment is still at this attempt, so any proposed seal has not been applied.
       if (state == SealerState.COMMITTING && proposal != null) {
         sentNanos = nowNanos;
         effects.proposeSealAndOpen(proposal);
@@ -283,16 +291,16 @@ public final class SealerCore {
 
   private void beginAttempt(long number, SealerEffects effects) {
     attempt = number;
-    attemptNanos = nowNanos;
+    attemptStartNanos = nowNanos;
     isEndForced = false;
-    copies = new SealReplicas(segment, rules);
+    reports = new SealReplicas(segment, rules);
     end = null;
     complete.clear();
     recoveries.clear();
     damaged.clear();
-    enoughNanos = -1;
+    quorumSinceNanos = -1;
     proposal = null;
-    blockedFor = "";
+    blockedReason = "";
     become(SealerState.FENCING, "attempt " + number);
     sendFences(effects);
   }
@@ -301,13 +309,13 @@ public final class SealerCore {
     sentNanos = nowNanos;
     Fence fence = new Fence(segment, attempt, metadataVersion);
     for (int i = 0; i < segment.replicas().size(); i++) {
-      if (copies.of(i) == null) {
+      if (reports.of(i) == null) {
         effects.send(segment.replicas().get(i).node(), fence);
       }
     }
   }
 
-  // ---- the end
+  // ---- finding the end offset
 
   private void reported(NodeId from, FenceReport report, SealerEffects effects) {
     int replica = replicaOf(from, report.store());
@@ -318,11 +326,11 @@ public final class SealerCore {
     if (replica < 0 || report.attempt() != attempt || !isAwaited) {
       return;
     }
-    copies.add(replica, report);
+    reports.add(replica, report);
     if (end != null) {
-      sort(replica, report);
+      classify(replica, report);
     }
-    goOn(effects);
+    advance(effects);
   }
 
   private int replicaOf(NodeId node, StoreIncarnation store) {
@@ -335,7 +343,7 @@ public final class SealerCore {
     return -1;
   }
 
-  private void goOn(SealerEffects effects) {
+  private void advance(SealerEffects effects) {
     if (state == SealerState.FENCING) {
       findEnd(effects);
     }
@@ -345,19 +353,20 @@ public final class SealerCore {
   }
 
   private void findEnd(SealerEffects effects) {
-    SealReplicas.Verdict verdict = copies.judge(lost);
+    SealReplicas.Verdict verdict = reports.judge(lost);
     if (forcedJump >= 0 && !(verdict instanceof SealReplicas.Verdict.End)) {
-      // What lives may hold more than what has answered: nothing is given up that can be had.
-      boolean isPatient = nowNanos - attemptNanos < settings.idleNanos();
-      if (isAnswerExpected() && isPatient) {
+      // A live replica that has not reported may hold more records. Wait for it until the timeout,
+      // so that the forced seal discards no records that can be recovered.
+      boolean isWithinTimeout = nowNanos - attemptStartNanos < settings.idleNanos();
+      if (isReportExpected() && isWithinTimeout) {
         return;
       }
-      verdict = copies.longestOrNone();
+      verdict = reports.longestOrNone();
       isEndForced = true;
     }
     switch (verdict) {
       case SealReplicas.Verdict.Wait wait -> {
-        if (copies.count()
+        if (reports.count()
             >= rules.recoveryQuorum(segment.replicas().size(), segment.ackQuorum())) {
           blocked(wait.why(), effects);
         }
@@ -370,19 +379,19 @@ public final class SealerCore {
         }
         become(SealerState.REPAIRING, "ends at " + found.endOffset());
         for (int i = 0; i < segment.replicas().size(); i++) {
-          FenceReport report = copies.of(i);
+          FenceReport report = reports.of(i);
           if (report != null) {
-            sort(i, report);
+            classify(i, report);
           }
         }
       }
     }
   }
 
-  private void blocked(String why, SealerEffects effects) {
-    if (!why.equals(blockedFor)) {
-      blockedFor = why;
-      effects.blocked(why);
+  private void blocked(String reason, SealerEffects effects) {
+    if (!reason.equals(blockedReason)) {
+      blockedReason = reason;
+      effects.blocked(reason);
     }
   }
 
@@ -390,8 +399,8 @@ public final class SealerCore {
     return Objects.requireNonNull(end);
   }
 
-  /// Whether a copy is complete, or is to be completed.
-  private void sort(int replica, FenceReport report) {
+  /// Records a replica as complete, or schedules its recovery.
+  private void classify(int replica, FenceReport report) {
     ReplicaId store = segment.replicas().get(replica);
     if (complete.contains(store)) {
       return;
@@ -424,10 +433,10 @@ public final class SealerCore {
   private void repair(SealerEffects effects) {
     boolean isEmpty = end().endOffset() == segment.baseOffset();
     if (isEmpty) {
-      place(effects); // It holds nothing and leaves the chain.
+      place(effects); // An empty segment needs no recovery, and leaves the chain.
       return;
     }
-    addNewCopies();
+    addNewReplicas();
     for (Recovery each : recoveries) {
       if (each.sentNanos == 0 || nowNanos - each.sentNanos >= settings.resendNanos()) {
         sendRecover(each, effects);
@@ -435,13 +444,13 @@ public final class SealerCore {
     }
     if (complete.size() < segment.ackQuorum()) {
       sealBelowQuorum(effects);
-    } else if (hasWaited(settings.graceNanos()) || (recoveries.isEmpty() && !isAnswerExpected())) {
+    } else if (hasWaited(settings.graceNanos()) || (recoveries.isEmpty() && !isReportExpected())) {
       place(effects);
     }
   }
 
-  /// Seals on fewer than Qa replicas if only damage stands in the way. A damaged replica cannot be
-  /// repaired before the seal, so waiting would add no redundancy. See ADR 0042.
+  /// Seals on fewer than Qa replicas if only damaged replicas prevent a quorum. A damaged replica
+  /// cannot be repaired before the seal, so waiting would add no redundancy. See ADR 0042.
   private void sealBelowQuorum(SealerEffects effects) {
     boolean isOnlyDamageLeft =
         expectedRecoveries() == 0
@@ -450,12 +459,12 @@ public final class SealerCore {
     String levelProblem =
         featureLevel.problem(FeatureLevel.CLUSTER_SETTINGS, "a seal without the damaged replicas");
     if (!isOnlyDamageLeft || levelProblem != null) {
-      enoughNanos = -1;
+      quorumSinceNanos = -1;
       if (recoveries.isEmpty()) {
-        String why = "only " + complete + " can hold all of it; no other store is alive";
-        blocked(isOnlyDamageLeft ? why + "; " + levelProblem : why, effects);
+        String reason = "only " + complete + " can hold all of it; no other store is alive";
+        blocked(isOnlyDamageLeft ? reason + "; " + levelProblem : reason, effects);
       }
-    } else if (hasWaited(settings.idleNanos()) || !isAnswerExpected()) {
+    } else if (hasWaited(settings.idleNanos()) || !isReportExpected()) {
       effects.belowQuorum(List.copyOf(complete), List.copyOf(damaged));
       place(effects);
     }
@@ -463,25 +472,27 @@ public final class SealerCore {
 
   /// Whether enough replicas have been complete for this long. The first call starts the wait.
   private boolean hasWaited(long nanos) {
-    if (enoughNanos < 0) {
-      enoughNanos = nowNanos;
+    if (quorumSinceNanos < 0) {
+      quorumSinceNanos = nowNanos;
     }
-    return nowNanos - enoughNanos >= nanos;
+    return nowNanos - quorumSinceNanos >= nanos;
   }
 
   private long expectedRecoveries() {
     return recoveries.stream().filter(each -> !each.isFull && alive.contains(each.target)).count();
   }
 
-  /// Stores that are none of R complete a quorum that R cannot.
-  private void addNewCopies() {
+  /// Adds stores outside the replica set as recovery targets, if the set cannot reach the ack
+  /// quorum.
+  private void addNewReplicas() {
     long expected = expectedRecoveries();
     for (ReplicaId store : alive) {
       if (complete.size() + expected >= segment.ackQuorum()) {
         return;
       }
-      boolean isOfSegment = segment.replicas().stream().anyMatch(replica -> replica.equals(store));
-      if (!isOfSegment
+      boolean isInReplicaSet =
+          segment.replicas().stream().anyMatch(replica -> replica.equals(store));
+      if (!isInReplicaSet
           && !complete.contains(store)
           && !damaged.contains(store)
           && recovery(store) == null) {
@@ -491,9 +502,9 @@ public final class SealerCore {
     }
   }
 
-  private boolean isAnswerExpected() {
+  private boolean isReportExpected() {
     for (int i = 0; i < segment.replicas().size(); i++) {
-      if (copies.of(i) == null && alive.contains(segment.replicas().get(i))) {
+      if (reports.of(i) == null && alive.contains(segment.replicas().get(i))) {
         return true;
       }
     }
@@ -512,18 +523,18 @@ public final class SealerCore {
   }
 
   private void recovered(NodeId from, Recovered message, SealerEffects effects) {
-    Recovery done = ofAttempt(from, message.store(), message.attempt());
+    Recovery done = matchingRecovery(from, message.store(), message.attempt());
     if (done == null || message.endOffset() < end().endOffset()) {
       return;
     }
     checkDigest(done.target, message.endOffset(), message.digest());
     recoveries.remove(done);
     complete.add(done.target);
-    goOn(effects);
+    advance(effects);
   }
 
   private void failed(NodeId from, RecoverFailed failure, SealerEffects effects) {
-    Recovery failed = ofAttempt(from, failure.store(), failure.attempt());
+    Recovery failed = matchingRecovery(from, failure.store(), failure.attempt());
     if (failed == null) {
       return;
     }
@@ -531,14 +542,15 @@ public final class SealerCore {
       recoveries.remove(failed);
       damaged.add(failed.target);
     } else {
-      failed.source++; // Sent again, from there, after a while.
+      failed.source++; // The retry after the resend timeout uses the next source.
       failed.isFull = failure.reason() == RecoverFailed.Reason.NO_ROOM;
     }
-    goOn(effects);
+    advance(effects);
   }
 
-  private @Nullable Recovery ofAttempt(NodeId from, StoreIncarnation store, long itsAttempt) {
-    if (itsAttempt != attempt || end == null || state != SealerState.REPAIRING) {
+  private @Nullable Recovery matchingRecovery(
+      NodeId from, StoreIncarnation store, long responseAttempt) {
+    if (responseAttempt != attempt || end == null || state != SealerState.REPAIRING) {
       return null;
     }
     for (Recovery each : recoveries) {
@@ -557,7 +569,8 @@ public final class SealerCore {
     effects.askPlacement(holders());
   }
 
-  /// Of a segment of which nothing is left every store holds all.
+  /// The stores that hold the whole segment. If a forced seal keeps no records, every live store
+  /// does.
   private List<ReplicaId> holders() {
     return complete.isEmpty() && isEndForced ? alive : List.copyOf(complete);
   }
@@ -567,8 +580,8 @@ public final class SealerCore {
       return;
     }
     long nextBase =
-        isEndForced ? Math.addExact(copies.highestKnown(), forcedJump) : end().endOffset();
-    SealProposal made =
+        isEndForced ? Math.addExact(reports.highestKnown(), forcedJump) : end().endOffset();
+    SealProposal newProposal =
         new SealProposal(
             segment,
             attempt,
@@ -578,10 +591,10 @@ public final class SealerCore {
             next,
             nextBase,
             isEndForced);
-    proposal = made;
+    proposal = newProposal;
     become(SealerState.COMMITTING, "at " + end().endOffset());
     sentNanos = nowNanos;
-    effects.proposeSealAndOpen(made);
+    effects.proposeSealAndOpen(newProposal);
   }
 
   private void proposalUnknown(SealerEffects effects) {
@@ -597,7 +610,7 @@ public final class SealerCore {
     } else if (cause == SealerEvent.Cause.NEXT) {
       place(effects);
     } else {
-      // A store that is another one by now holds nothing: all over again.
+      // A final replica's store is no longer registered, so its data is lost. Start a new attempt.
       begin("a final replica is gone", effects);
     }
   }
@@ -621,7 +634,7 @@ public final class SealerCore {
     effects.done(isOurs);
   }
 
-  // ---- time
+  // ---- timeouts
 
   private void progress(long seenAttempt) {
     if (seenAttempt >= appliedAttempt()) {
@@ -632,38 +645,38 @@ public final class SealerCore {
 
   private void tick(SealerEvent.Tick event, SealerEffects effects) {
     nowNanos = event.nowNanos();
-    draw = event.draw();
-    boolean isTime = nowNanos - sentNanos >= settings.resendNanos();
+    randomDraw = event.draw();
+    boolean isResendDue = nowNanos - sentNanos >= settings.resendNanos();
     switch (state) {
       case WATCHING -> takeOverWhenIdle(effects);
       case BEGINNING -> {
-        if (isTime) {
+        if (isResendDue) {
           sentNanos = nowNanos;
           effects.readMetadata();
         }
       }
       case FENCING -> {
-        if (isTime) {
+        if (isResendDue) {
           sendFences(effects);
         }
         if (forcedJump >= 0) {
-          goOn(effects); // Patience with what lives may be over.
+          advance(effects); // The timeout for the reports of live replicas may have expired.
         }
       }
       case REPAIRING -> {
-        if (isTime) {
-          sendFences(effects); // A copy that answers now may still become a final one.
+        if (isResendDue) {
+          sendFences(effects); // A replica that reports late can still become a final replica.
         }
-        goOn(effects);
+        advance(effects);
       }
       case PLACING -> {
-        if (isTime) {
+        if (isResendDue) {
           sentNanos = nowNanos;
           effects.askPlacement(holders());
         }
       }
       case COMMITTING -> {
-        if (isTime) {
+        if (isResendDue) {
           sentNanos = nowNanos;
           effects.readMetadata();
         }
@@ -677,7 +690,8 @@ public final class SealerCore {
       return;
     }
     if (takeoverNanos < 0) {
-      takeoverNanos = nowNanos + rules.timeoutNanos(settings, appliedAttempt(), isSealerLost, draw);
+      takeoverNanos =
+          nowNanos + rules.timeoutNanos(settings, appliedAttempt(), isSealerLost, randomDraw);
     } else if (nowNanos >= takeoverNanos) {
       takeoverNanos = -1;
       takeOver("the named sealer shows no progress", effects);
@@ -705,9 +719,9 @@ public final class SealerCore {
         + ", end "
         + end
         + ", "
-        + copies.count()
+        + reports.count()
         + " reports, complete "
         + complete
-        + (blockedFor.isEmpty() ? "" : ", blocked: " + blockedFor);
+        + (blockedReason.isEmpty() ? "" : ", blocked: " + blockedReason);
   }
 }

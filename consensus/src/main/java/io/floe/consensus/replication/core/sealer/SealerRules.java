@@ -4,43 +4,44 @@ import io.floe.consensus.replication.message.ReplicationMessage.FenceReport;
 import io.floe.model.StoreIncarnation;
 import io.floe.model.metadata.ReplicaId;
 
-/// The rules of a seal on which safety rests, each in one place. Nobody but a simulator that plants
-/// bugs overrides one: it shows that its checkers would notice the rule's absence.
+/// The safety rules of a seal, one per method. Only a simulator that plants bugs overrides a rule,
+/// to show that its checkers detect the violation.
 ///
 /// Thread-safety: immutable.
 public class SealerRules {
-  /// Those of the protocol.
+  /// The rules as the protocol specifies them.
   public static final SealerRules SAFE = new SealerRules();
 
   protected SealerRules() {}
 
-  /// Qr = R − Qa + 1, so that the fenced copies meet every ack quorum (I4).
+  /// Qr = |R| − Qa + 1, so that the fenced replicas intersect every ack quorum (I4).
   protected int recoveryQuorum(int replicas, int ackQuorum) {
     return replicas - ackQuorum + 1;
   }
 
-  /// A wiped store is another one and knows nothing of what the old one held (I13).
-  protected boolean isReplica(ReplicaId named, StoreIncarnation speaks) {
-    return named.incarnation().equals(speaks);
+  /// A wiped store is a new incarnation, whose report says nothing about the old one's data (I13).
+  protected boolean isReplica(ReplicaId expected, StoreIncarnation actual) {
+    return expected.incarnation().equals(actual);
   }
 
-  /// Whether the copy may have acked the record at `endOffset`, though it cannot read it.
+  /// Whether the replica may have acknowledged the record at `endOffset` although it cannot read
+  /// it.
   ///
-  /// What counts is the end of what it may have acked, not its unreadable ranges: behind a damaged
-  /// range there may be whole batches, which its readable prefix does not show (I4).
+  /// The recorded end decides, not the unreadable ranges: intact batches may follow a damaged
+  /// range, and the readable prefix does not include them (I4).
   protected boolean mayHaveAcked(FenceReport report, long endOffset) {
     return report.endOffset() <= endOffset && endOffset < report.recordedEnd();
   }
 
-  /// When all have answered, a group in doubt counts as never synced; a damaged one never does
-  /// (I13).
+  /// Once all replicas have reported, an in-doubt commit group counts as never synced. A damaged
+  /// one never does (I13).
   protected boolean countsAsShort(FenceReport report) {
     return report.damaged().isEmpty();
   }
 
-  /// Whether so many copies may have been enough for an ack.
+  /// Whether this many replicas could have formed an ack quorum.
   ///
-  /// @param holders copies that may have a record: unanswered, damaged or in doubt
+  /// @param holders the replicas that may have the record: unreported, damaged or in doubt
   protected boolean mayBeCommitted(int holders, int ackQuorum) {
     return holders >= ackQuorum;
   }
@@ -51,9 +52,10 @@ public class SealerRules {
     return complete + damaged >= ackQuorum;
   }
 
-  /// Sealers that always replace each other never end. See [SealerSettings].
+  /// The timeout before a takeover. Its random part grows with the attempts, because sealers that
+  /// keep preempting each other never finish. See [SealerSettings].
   ///
-  /// @return how long to wait without a sign of progress
+  /// @return how long to wait without progress from the current sealer
   protected long timeoutNanos(SealerSettings settings, long attempt, boolean isLost, long draw) {
     long spread = settings.spreadNanos() * Math.clamp(attempt, 1, 16);
     return (isLost ? 0 : settings.idleNanos()) + Long.remainderUnsigned(draw, spread);
