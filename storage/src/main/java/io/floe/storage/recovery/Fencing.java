@@ -35,13 +35,13 @@ import org.slf4j.LoggerFactory;
 
 /// Fences segments in four steps.
 ///
-/// 1. *Stop.* Each tail drops appends, and recovery writes of lower attempts.
-/// 2. *Settle.* What it took before becomes durable, so that the answer covers every byte that may
-///    still be acknowledged.
+/// 1. *Stop.* Each segment's tail drops appends, and recovery writes of lower attempts.
+/// 2. *Settle.* The writes that the tail has already accepted become durable, so that the response
+///    covers every byte that may still be acknowledged.
 /// 3. *Persist* all fences of the call together.
-/// 4. *Answer* with each segment's durable end.
+/// 4. *Respond* with each segment's durable end.
 ///
-/// A failed call answers nothing. Its segments stay stopped in memory, which is always safe.
+/// A failed call returns no response. Its segments stay stopped in memory, which is always safe.
 ///
 /// Thread-safety: [#stop] any thread; [#fence] the maintenance thread.
 public final class Fencing {
@@ -85,8 +85,8 @@ public final class Fencing {
     }
   }
 
-  /// Stops the tails that are there, on the caller's thread, without waiting for the maintenance
-  /// thread.
+  /// Stops the tails of those segments that have one. It runs on the caller's thread, and does not
+  /// wait for the maintenance thread.
   public void stop(List<FenceRequest> requests) {
     for (FenceRequest request : requests) {
       SegmentTail tail = held.tail(request.spec().id());
@@ -107,7 +107,7 @@ public final class Fencing {
       SortedMap<Long, List<SegmentId>> newByAttempt = new TreeMap<>();
       for (int i = 0; i < requests.size(); i++) {
         FenceRequest request = requests.get(i);
-        if (refusals.get(i) == null && note(request)) {
+        if (refusals.get(i) == null && applyInMemory(request)) {
           newByAttempt
               .computeIfAbsent(request.attempt(), _ -> new ArrayList<>())
               .add(request.spec().id());
@@ -148,15 +148,15 @@ public final class Fencing {
     if (stored != null && stored.isSealed()) {
       return new FenceAnswer.Refused(id, FenceAnswer.Refused.Reason.SEALED, 0);
     }
-    Fence known = fences.of(id);
-    if (known != null && known.attempt() > request.attempt()) {
+    Fence existing = fences.of(id);
+    if (existing != null && existing.attempt() > request.attempt()) {
       return new FenceAnswer.Refused(
-          id, FenceAnswer.Refused.Reason.HIGHER_ATTEMPT, known.attempt());
+          id, FenceAnswer.Refused.Reason.HIGHER_ATTEMPT, existing.attempt());
     }
     return null;
   }
 
-  /// One line for all: a line for each of a failover's segments would delay their fences.
+  /// Logs one line for all segments. A line for each segment of a failover would delay the fences.
   private static void log(long attempt, List<SegmentId> segments) {
     LOG.atInfo()
         .addKeyValue("attempt", attempt)
@@ -164,17 +164,17 @@ public final class Fencing {
         .log("segments fenced");
   }
 
-  /// Brings the fence into memory; makes the segment if it is not here. Returns whether the fence
-  /// is new.
-  private boolean note(FenceRequest request) {
+  /// Applies the fence in memory, and creates the segment if the store lacks it. Returns whether
+  /// the fence is new.
+  private boolean applyInMemory(FenceRequest request) {
     SegmentId id = request.spec().id();
     if (held.stored(id) == null) {
       StoredSegment stored = new StoredSegment(id, layout.log(id), new TailCache(pool));
-      // If an OPEN was faster, its tail is fenced instead.
+      // If a concurrent open has created the segment first, its tail is fenced instead.
       held.add(RecoveredTail.empty(request.spec(), request.producerStateAtBase(), stored));
     }
-    Fence known = fences.of(id);
-    boolean isNew = known == null || known.attempt() < request.attempt();
+    Fence existing = fences.of(id);
+    boolean isNew = existing == null || existing.attempt() < request.attempt();
     if (isNew) {
       fences.put(entry(request));
     }
@@ -185,13 +185,14 @@ public final class Fencing {
     return isNew;
   }
 
-  /// A segment without bytes may have no file: then the entry is all that the next opening finds.
+  /// The fence's stored entry. An empty segment may have no file, so the next recovery must be able
+  /// to recreate it from this entry alone.
   private StoreFences.Entry entry(FenceRequest request) {
     SegmentTail tail = held.tail(request.spec().id());
     RecoveredTail recovered = held.recovered(request.spec().id());
-    byte @Nullable [] table = tail == null ? null : tail.producerStateAtBase();
+    byte @Nullable [] producerState = tail == null ? null : tail.producerStateAtBase();
     if (recovered != null && !recovered.isRecorded()) {
-      table = recovered.segment().producerStateAtBase();
+      producerState = recovered.segment().producerStateAtBase();
     }
     SegmentSpec spec = request.spec();
     if (tail != null) {
@@ -199,10 +200,12 @@ public final class Fencing {
     } else if (recovered != null) {
       spec = recovered.segment().spec();
     }
-    return new StoreFences.Entry(spec, request.attempt(), table == null ? new byte[0] : table);
+    return new StoreFences.Entry(
+        spec, request.attempt(), producerState == null ? new byte[0] : producerState);
   }
 
-  /// A fence must not fail for want of space while there are files that only wait to be used again.
+  /// Persists the fences. On a full disk it deletes pooled files and retries, because a fence must
+  /// not fail while unused files take up space.
   private void save() throws StoreException {
     while (true) {
       try {
@@ -233,12 +236,12 @@ public final class Fencing {
         status.damaged());
   }
 
-  /// Any thread.
+  /// The status of an unsealed replica, or null if the store has none. Thread-safety: any thread.
   public @Nullable ReplicaStatus status(SegmentId id) {
     SegmentTail tail = held.tail(id);
     RecoveredTail recovered = held.recovered(id);
     if (tail == null && recovered == null) {
-      // Between the two look-ups it may have been resumed.
+      // The segment may have been resumed between the two lookups.
       tail = held.tail(id);
     }
     StoreMarks.Marks marked = marks.of(id);

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 final class SegmentVerifier {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentVerifier.class);
 
-  private static final OffsetRange NOTHING = new OffsetRange(0, 0);
+  private static final OffsetRange EMPTY_RANGE = new OffsetRange(0, 0);
 
   /// What the verification of one segment found.
   record Verdict(
@@ -67,10 +67,10 @@ final class SegmentVerifier {
   private final StoreCheckpoint checkpoint;
   private final int indexIntervalBytes;
 
-  /// The idle ones; each serves one file at a time.
+  /// The unused read-ahead buffers. Each serves one file at a time.
   private final Queue<ReadAhead> readAheads = new ConcurrentLinkedQueue<>();
 
-  /// The idle memory of windows. Allocating it for each of thousands of segments forces
+  /// The unused scan buffers. Allocating one for each of thousands of segments would force garbage
   /// collections.
   private final Queue<MemorySegment> windows = new ConcurrentLinkedQueue<>();
 
@@ -107,7 +107,7 @@ final class SegmentVerifier {
     SegmentId id = new SegmentId(number);
     TailRecord last = journal.last(number);
     SegmentDescriptor descriptor = null;
-    String lost = null;
+    String descriptorProblem = null;
     if (descriptors.contains(number)) {
       try {
         descriptor =
@@ -115,25 +115,25 @@ final class SegmentVerifier {
                 ChecksummedFile.readWithRetries(layout.open(id)), layout.open(id));
       } catch (StoreException e) {
         e.throwIfUnsupported();
-        lost = e.getMessage();
+        descriptorProblem = e.getMessage();
       }
     } else {
-      lost = layout.open(id) + " is missing";
+      descriptorProblem = layout.open(id) + " is missing";
     }
     if (descriptor == null && last == null) {
-      // Both exist before the first acknowledgement, so nothing was acknowledged unless the journal
-      // itself is damaged.
+      // The descriptor and a journal record both exist before the first acknowledgement. So nothing
+      // was acknowledged, unless the journal itself is damaged.
       if (journal.isDamaged() || journal.isAmbiguous()) {
         throw new StoreException(
             StoreException.Category.DAMAGED,
-            lost
+            descriptorProblem
                 + " and the tail journal is damaged: what segment "
                 + id
                 + " held is unknown; move the file away to go on without it");
       }
       LOG.atWarn()
           .addKeyValue("segment", id)
-          .addKeyValue("cause", lost)
+          .addKeyValue("cause", descriptorProblem)
           .log("discarding a segment whose creation did not finish");
       return null;
     }
@@ -141,7 +141,7 @@ final class SegmentVerifier {
       if (last == null) {
         return descriptor == null ? null : empty(descriptor);
       }
-      String cause = lost != null ? lost : layout.log(id) + " is missing";
+      String cause = descriptorProblem != null ? descriptorProblem : layout.log(id) + " is missing";
       LOG.atError()
           .addKeyValue("segment", id)
           .addKeyValue("cause", cause)
@@ -152,13 +152,13 @@ final class SegmentVerifier {
           last.end().offset(),
           last.end().position(),
           last.end().digest(),
-          NOTHING,
+          EMPTY_RANGE,
           List.of(new OffsetRange(last.spec().baseOffset(), last.end().offset())),
           new SparseIndex(),
           true,
           true);
     }
-    SparseIndex known = last == null ? null : known(last);
+    SparseIndex known = last == null ? null : checkpointIndex(last);
     if (known != null) {
       try (OpenLog log = new OpenLog(layout.log(id))) {
         Verification verification = new Verification(descriptor, last, log, known);
@@ -177,7 +177,7 @@ final class SegmentVerifier {
 
   /// The checkpoint's index of the blocks before the last group, or null to read everything. A
   /// damaged journal may lack the segment's end, and a damaged segment needs every index entry.
-  private @Nullable SparseIndex known(TailRecord last) {
+  private @Nullable SparseIndex checkpointIndex(TailRecord last) {
     SegmentId id = last.spec().id();
     SparseIndex index = checkpoint.index(id.value());
     StoreMarks.Marks marked = oldMarks.bySegment().get(id);
@@ -192,7 +192,8 @@ final class SegmentVerifier {
     return before.size() == 0 ? null : before;
   }
 
-  /// Why records after a segment's last known one may have been acknowledged, or null.
+  /// The reason why records after a segment's last known one may have been acknowledged, or null if
+  /// there is none.
   private @Nullable String causeOfDoubt(SegmentSpec spec) {
     if (wasMachineDown && spec.isSyncedLater()) {
       return "the machine or its volume went down with unsynced records";
@@ -203,11 +204,12 @@ final class SegmentVerifier {
     return journal.isAmbiguous() ? "the last frame of the tail journal is torn or damaged" : null;
   }
 
-  /// The unsynced records, and those of a journal record, are limited in number. Those of a bypass
-  /// are not, so the range counts from what the file has of them.
+  /// Logs and returns the in-doubt range that starts at `end`. The number of unsynced records is
+  /// bounded, as is the number in one journal record. A write that bypasses the journal has no such
+  /// bound, so the bound is added to the end of the records found in the file.
   ///
-  /// @param known the last offset of which there is a trace
-  private static OffsetRange doubt(SegmentSpec spec, long end, long known, String cause) {
+  /// @param known the highest offset for which the file or the journal has evidence
+  private static OffsetRange inDoubtRange(SegmentSpec spec, long end, long known, String cause) {
     LOG.atWarn()
         .addKeyValue("segment", spec.id())
         .addKeyValue("offset", end)
@@ -215,7 +217,8 @@ final class SegmentVerifier {
     return new OffsetRange(end, known + SegmentTail.UNSYNCED_RECORDS_MAX);
   }
 
-  /// A segment without a data file or a record. Its only records may have been in a lost frame.
+  /// The verdict for a segment without a data file or a journal record. Its only journal records
+  /// may have been in a lost frame.
   private Verdict empty(SegmentDescriptor descriptor) {
     SegmentSpec spec = descriptor.spec();
     String cause = causeOfDoubt(spec);
@@ -225,7 +228,9 @@ final class SegmentVerifier {
         spec.baseOffset(),
         0,
         ChainDigest.start(spec.id().value()),
-        cause == null ? NOTHING : doubt(spec, spec.baseOffset(), spec.baseOffset(), cause),
+        cause == null
+            ? EMPTY_RANGE
+            : inDoubtRange(spec, spec.baseOffset(), spec.baseOffset(), cause),
         List.of(),
         new SparseIndex(),
         false,
@@ -294,8 +299,8 @@ final class SegmentVerifier {
     private final SparseIndex known;
 
     private final List<OffsetRange> damaged = new ArrayList<>();
-    private OffsetRange inDoubt = NOTHING;
-    private boolean isChainWhole = true;
+    private OffsetRange inDoubt = EMPTY_RANGE;
+    private boolean isChainIntact = true;
 
     Verification(
         SegmentDescriptor descriptor, @Nullable TailRecord last, OpenLog log, SparseIndex known)
@@ -307,8 +312,10 @@ final class SegmentVerifier {
       this.last = last;
       this.fileBytes = Files.size(log.file.path());
       long from =
-          known.size() == 0 ? 0 : AlignedMemory.roundDown(lastKnown().position(), Disk.BLOCK_BYTES);
-      long to = Math.max(from, wantedEnd());
+          known.size() == 0
+              ? 0
+              : AlignedMemory.roundDown(lastCheckpointEntry().position(), Disk.BLOCK_BYTES);
+      long to = Math.max(from, readLimit());
       this.window =
           new ByteWindow(
               log.source(from, to), log.window.asSlice(0, windowBytes(to - from)), List.of());
@@ -318,7 +325,7 @@ final class SegmentVerifier {
     }
 
     /// The position up to which the file is read.
-    private long wantedEnd() {
+    private long readLimit() {
       TailRecord record = last;
       boolean isOpenEnded = journal.isDamaged() || journal.isAmbiguous();
       return record == null || isOpenEnded
@@ -326,7 +333,8 @@ final class SegmentVerifier {
           : Math.min(fileBytes, record.end().position());
     }
 
-    /// No larger than needed, because there may be thousands of small segments.
+    /// The size of the scan window. It is no larger than needed, because there may be thousands of
+    /// small segments.
     private static int windowBytes(long wantedBytes) {
       return Math.clamp(
           AlignedMemory.roundUp(wantedBytes, Disk.BLOCK_BYTES),
@@ -341,13 +349,14 @@ final class SegmentVerifier {
       if (last != null) {
         scanEarlierGroups(last);
         scanLastGroup(last);
-        boolean isCut = inDoubt.to() > inDoubt.from();
-        end = isCut ? inDoubt.from() : last.end().offset();
-        position = isCut ? scan.position() : last.end().position();
-        digest = isCut ? scan.digest() : last.end().digest();
+        boolean isTruncated = inDoubt.to() > inDoubt.from();
+        end = isTruncated ? inDoubt.from() : last.end().offset();
+        position = isTruncated ? scan.position() : last.end().position();
+        digest = isTruncated ? scan.digest() : last.end().digest();
       }
       if (journal.isDamaged() || journal.isAmbiguous()) {
-        // What lies beyond the record may have been acknowledged by a group whose frame is lost.
+        // Batches beyond the last journal record may have been acknowledged by a commit group whose
+        // frame is lost.
         if (inDoubt.to() == inDoubt.from()) {
           SegmentScan beyond = scanBeyond(position, end, digest);
           if (beyond.offset() > end && journal.isDamaged()) {
@@ -364,7 +373,7 @@ final class SegmentVerifier {
       if (cause != null) {
         long known =
             Math.max(Math.max(end, inDoubt.to()), last == null ? end : last.end().offset());
-        inDoubt = doubt(spec, end, known, cause);
+        inDoubt = inDoubtRange(spec, end, known, cause);
       }
       return new Verdict(
           spec,
@@ -379,7 +388,7 @@ final class SegmentVerifier {
           false);
     }
 
-    private SparseIndex.Entry lastKnown() {
+    private SparseIndex.Entry lastCheckpointEntry() {
       return known.get(known.size() - 1);
     }
 
@@ -390,17 +399,17 @@ final class SegmentVerifier {
       if (record == null) {
         return false;
       }
-      scan.resume(known, lastKnown());
+      scan.resume(known, lastCheckpointEntry());
       scan.limit(record.from().position());
       while (!scan.isAtLimit() && scan.next() == SegmentScan.Finding.VALID) {
-        // Counts what is there.
+        // Advances the scan over the valid batches.
       }
       return scan.position() == record.from().position()
           && scan.offset() == record.from().offset()
           && scan.digest() == record.from().digest();
     }
 
-    private boolean isUnsyncedLost() {
+    private boolean mayHaveLostUnsynced() {
       return wasMachineDown && spec.isSyncedLater();
     }
 
@@ -414,12 +423,12 @@ final class SegmentVerifier {
               finding, record.from().offset(), record.from().position(), record.from().digest());
         }
       }
-      boolean agrees =
+      boolean matchesRecord =
           scan.offset() == record.from().offset()
               && scan.position() == record.from().position()
-              && (!isChainWhole || scan.digest() == record.from().digest());
-      if (!agrees) {
-        // Every batch is well formed, but they are not those that were written.
+              && (!isChainIntact || scan.digest() == record.from().digest());
+      if (!matchesRecord) {
+        // The batches are well formed, but they are not the ones that were written.
         LOG.atError()
             .addKeyValue("segment", spec.id())
             .log("digest mismatch; the file holds stale bytes");
@@ -429,7 +438,8 @@ final class SegmentVerifier {
       scan.jump(record.from().position(), record.from().offset(), record.from().digest());
     }
 
-    /// Scans the bytes that the last record does not call synced in the file.
+    /// Scans the last recorded group: the bytes that the last journal record does not show as
+    /// synced in the data file.
     private void scanLastGroup(TailRecord record) throws IOException, StoreException {
       boolean mayBeInDoubt = mayBeIncomplete(record);
       scan.limit(record.end().position());
@@ -450,9 +460,9 @@ final class SegmentVerifier {
         }
         addDamage(finding, record.end().offset(), record.end().position(), record.end().digest());
       }
-      boolean isWhole =
+      boolean isIntact =
           scan.offset() == record.end().offset() && scan.digest() == record.end().digest();
-      if (!isWhole && (damaged.isEmpty() || damaged.getLast().to() <= record.from().offset())) {
+      if (!isIntact && (damaged.isEmpty() || damaged.getLast().to() <= record.from().offset())) {
         LOG.atError()
             .addKeyValue("segment", spec.id())
             .log("digest mismatch in the last commit group; the file holds stale bytes");
@@ -473,21 +483,21 @@ final class SegmentVerifier {
         // Only the last group of the whole journal can be torn.
         case WRITTEN, APPENDED ->
             (record.group() == journal.lastGroup() && !journal.isAmbiguous())
-                || isUnsyncedLost()
+                || mayHaveLostUnsynced()
                 || wasInDoubt(record);
       };
     }
 
-    /// Whether an earlier recovery found this group torn. The next frame then belongs to the run
-    /// after that recovery and proves nothing about the group. A mark is cleared as soon as its
-    /// range is rewritten and durable.
+    /// Whether an earlier recovery found this commit group torn. The next journal frame was then
+    /// written after that recovery, and does not prove that the group was synced. A mark is cleared
+    /// as soon as its range is rewritten and durable.
     private boolean wasInDoubt(TailRecord record) {
       StoreMarks.Marks known = oldMarks.bySegment().get(spec.id());
       if (known == null || known.inDoubt().isEmpty()) {
         return false;
       }
       OffsetRange doubt = known.inDoubt();
-      // A lost frame extends the doubt past the group that was torn.
+      // A lost journal frame extends the in-doubt range past the torn group.
       boolean mayExtend =
           spec.isSyncedLater()
               || (record.group() == journal.lastGroup() && doubt.from() < record.end().offset());
@@ -501,7 +511,7 @@ final class SegmentVerifier {
         throws IOException, StoreException {
       long from = scan.offset();
       long at = scan.position();
-      isChainWhole = false;
+      isChainIntact = false;
       if (!scan.skipDamage(end - 1)) {
         scan.jump(position, end, digest);
       }
@@ -519,7 +529,7 @@ final class SegmentVerifier {
       scan.limit(fileBytes);
       scan.jump(position, end, digest);
       while (!scan.isAtLimit() && scan.next() == SegmentScan.Finding.VALID) {
-        // Counts what is there.
+        // Advances the scan over the valid batches.
       }
       return scan;
     }

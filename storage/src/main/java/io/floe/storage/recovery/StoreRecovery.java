@@ -62,10 +62,10 @@ import org.slf4j.LoggerFactory;
 public final class StoreRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(StoreRecovery.class);
 
-  /// Files that are synced at the same time.
+  /// The number of files that are synced concurrently.
   private static final int SYNCS_IN_FLIGHT = 64;
 
-  private static final OffsetRange NOTHING = new OffsetRange(0, 0);
+  private static final OffsetRange EMPTY_RANGE = new OffsetRange(0, 0);
 
   private final StoreLayout layout;
   private final Disk disk;
@@ -124,9 +124,9 @@ public final class StoreRecovery {
     }
     NewSegmentRecovery newSegments = new NewSegmentRecovery(layout, disk, journal);
     checkDescriptorVersions();
-    // Its space is for what the files lack.
+    // Free the reserve, so that the replay has space for the bytes that the data files lack.
     disk.delete(layout.reserve());
-    withSpareSpace(() -> descriptors.addAll(newSegments.writeDescriptors(described())));
+    withSpareSpace(() -> descriptors.addAll(newSegments.writeDescriptors(describedSegments())));
     keepOrphans();
     replay(settings.writeBackBytes());
     for (long id : footers) {
@@ -135,7 +135,7 @@ public final class StoreRecovery {
       StoreMarks.Marks known = oldMarks.bySegment().get(stored.id);
       if (known != null && !known.damaged().isEmpty() && !copied.contains(id)) {
         stored.damaged(known.damaged());
-        marks.put(stored.id, new StoreMarks.Marks(NOTHING, known.damaged()));
+        marks.put(stored.id, new StoreMarks.Marks(EMPTY_RANGE, known.damaged()));
       }
       sealed.put(stored.id, stored);
     }
@@ -172,26 +172,26 @@ public final class StoreRecovery {
     try (Stream<Path> directories = Files.list(layout.segments())) {
       for (Path directory : directories.filter(Files::isDirectory).toList()) {
         try (Stream<Path> files = Files.list(directory)) {
-          files.forEach(this::note);
+          files.forEach(this::addFile);
         }
       }
     }
   }
 
-  private void note(Path file) {
+  private void addFile(Path file) {
     String name = file.getFileName().toString();
     if (name.endsWith(StoreLayout.TEMPORARY)) {
       temporaries.add(file);
     }
-    noteIf(name, StoreLayout.LOG, logs);
-    noteIf(name, StoreLayout.OPEN, descriptors);
-    noteIf(name, StoreLayout.FOOTER, footers);
-    noteIf(name, StoreLayout.DELETED, deleted);
-    noteIf(name, StoreLayout.COPY, copies);
-    noteIf(name, StoreLayout.COPIED, copied);
+    addIfSuffix(name, StoreLayout.LOG, logs);
+    addIfSuffix(name, StoreLayout.OPEN, descriptors);
+    addIfSuffix(name, StoreLayout.FOOTER, footers);
+    addIfSuffix(name, StoreLayout.DELETED, deleted);
+    addIfSuffix(name, StoreLayout.COPY, copies);
+    addIfSuffix(name, StoreLayout.COPIED, copied);
   }
 
-  private static void noteIf(String name, String suffix, Set<Long> into) {
+  private static void addIfSuffix(String name, String suffix, Set<Long> into) {
     OptionalLong number = StoreLayout.number(name, suffix);
     if (number.isPresent()) {
       into.add(number.getAsLong());
@@ -217,7 +217,7 @@ public final class StoreRecovery {
                   : "cannot read the footer of a copied replica; keeping the old replica");
     }
     if (!isReadable && !isDataMoved) {
-      // Nothing was replaced yet.
+      // The old replica has not been replaced yet.
       copiesToAbandon.add(id.value());
       copied.remove(id.value());
       return;
@@ -289,12 +289,14 @@ public final class StoreRecovery {
     ids.addAll(journal.segments());
     ids.removeAll(footers);
     ids.removeAll(deleted);
-    // Released without a footer: an interrupted deletion, which removeLeftovers finishes.
+    // A segment that was released without a footer was being deleted. removeLeftovers finishes the
+    // deletion.
     ids.removeIf(journal::isReleased);
     return ids;
   }
 
-  /// The verification deals with damaged ones.
+  /// Fails if a descriptor has an unsupported format version. Damaged descriptors are left to the
+  /// verification.
   private void checkDescriptorVersions() throws StoreException, IOException {
     Set<Long> ids = unsealed();
     ids.retainAll(descriptors);
@@ -312,15 +314,15 @@ public final class StoreRecovery {
             });
   }
 
-  private Set<Long> described() {
+  private Set<Long> describedSegments() {
     Set<Long> ids = new HashSet<>(descriptors);
     ids.addAll(footers);
     ids.addAll(deleted);
     return ids;
   }
 
-  /// A segment that lost its descriptor, or a file that the journal cannot replace, is left as it
-  /// is. It counts as damaged.
+  /// Replays the journal into the data files. A segment is skipped, and later counts as damaged, if
+  /// it has lost its descriptor, or has lost a data file that the journal cannot rebuild.
   private void replay(long memoryBytes) throws StoreException, IOException {
     Set<Long> ids = unsealed();
     ids.removeIf(id -> !descriptors.contains(id) || !(logs.contains(id) || journal.hasAllOf(id)));
@@ -328,7 +330,7 @@ public final class StoreRecovery {
     ids.stream().filter(id -> Files.exists(layout.log(new SegmentId(id)))).forEach(logs::add);
   }
 
-  /// Makes the marks durable, old and new.
+  /// Merges the new damaged and in-doubt marks with the old ones, and persists them.
   private void saveMarks(List<Verdict> verdicts) throws StoreException, IOException {
     for (Verdict verdict : verdicts) {
       StoreMarks.Marks now = new StoreMarks.Marks(verdict.inDoubt(), verdict.damaged());
@@ -385,7 +387,8 @@ public final class StoreRecovery {
     OffsetRange inDoubt = now.inDoubt();
     if (old.inDoubt().to() > old.inDoubt().from()) {
       boolean both = inDoubt.to() > inDoubt.from();
-      // A new doubt begins at the verified end, so what lies before it has been rewritten.
+      // A new in-doubt range starts at the verified end, so the offsets before it have been
+      // rewritten.
       long from = both ? inDoubt.from() : old.inDoubt().from();
       inDoubt = new OffsetRange(from, Math.max(inDoubt.to(), old.inDoubt().to()));
     }
@@ -437,7 +440,7 @@ public final class StoreRecovery {
 
   private void publish(Verdict verdict) {
     SegmentId id = verdict.spec().id();
-    StoreMarks.Marks marked = marks.getOrDefault(id, new StoreMarks.Marks(NOTHING, List.of()));
+    StoreMarks.Marks marked = marks.getOrDefault(id, new StoreMarks.Marks(EMPTY_RANGE, List.of()));
     StoredSegment stored = stored(id);
     stored.show(verdict.spec().baseOffset(), verdict.end(), verdict.position(), verdict.index());
     stored.damaged(marked.damaged());
@@ -448,7 +451,7 @@ public final class StoreRecovery {
                 verdict.spec(),
                 verdict.end(),
                 verdict.digest(),
-                // What has been rewritten and is now verified is no longer in doubt.
+                // Records that have been rewritten and verified are no longer in doubt.
                 marked.inDoubt().behind(verdict.end()),
                 marked.damaged(),
                 verdict.producerState()),
@@ -459,8 +462,9 @@ public final class StoreRecovery {
             verdict.isLost()));
   }
 
-  /// Batches that a crash cut off may still lie past the end. If their offsets were reused and a
-  /// second crash took the new batches, the old ones would pass for them.
+  /// Erases the file from position `end` on. Batches that a crash cut off may still lie there. If
+  /// their offsets were reused and a second crash lost the new batches, recovery would mistake the
+  /// old batches for the new ones.
   private void eraseFrom(StorageFile file, long end) throws StoreException, IOException {
     long blockStart = AlignedMemory.roundDown(end, Disk.BLOCK_BYTES);
     if (blockStart < end) {
@@ -480,9 +484,10 @@ public final class StoreRecovery {
     return new StoredSegment(id, layout.log(id), new TailCache(pool));
   }
 
-  /// Files that a crash left half made or half deleted. None of them can hold acknowledged bytes: a
-  /// descriptor's name is durable before the first report, and is taken away only after the
-  /// footer's name is durable or the journal released the segment.
+  /// Deletes the files whose creation or deletion a crash interrupted. None of them can hold
+  /// acknowledged bytes: a descriptor's name is durable before the segment's first durable end is
+  /// reported, and is removed only after the footer's name is durable or the journal has released
+  /// the segment.
   private void removeLeftovers() throws StoreException, IOException {
     Set<Long> kept = new HashSet<>(footers);
     for (RecoveredTail tail : recovered) {
