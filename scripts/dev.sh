@@ -170,7 +170,7 @@ command_measure() {
   for name in "$@"; do
     read -r -a arguments < <(sed -n 's/^  "command" : "\(.*\)",$/\1/p' "$directory/$name.json") ||
       fail "the report $name has no command"
-    [[ $name != @(server-3|soak) ]] || arguments+=(--charts "$CHECKOUT/docs/images")
+    [[ $name != server-3 ]] || arguments+=(--charts "$CHECKOUT/docs/images")
     printf '+ floe bench %s\n' "${arguments[*]}" >&2
     "$CHECKOUT/floe" bench "${arguments[@]}" --json "$directory/$name.json" || failed+=("$name")
   done

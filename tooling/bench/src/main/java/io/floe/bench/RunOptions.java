@@ -57,10 +57,6 @@ public final class RunOptions {
     return rounds > 0 ? rounds : isQuick ? ROUNDS_QUICK : usualRounds;
   }
 
-  public boolean hasRounds() {
-    return rounds > 0;
-  }
-
   /// Seconds of a step, given a benchmark's own default.
   public int seconds(int usual) {
     return seconds > 0 ? seconds : isQuick ? 1 : usual;

@@ -30,15 +30,10 @@ public final class Recompression {
   /// The records are invalid, or the new batch would be too large.
   public record Refused(RecordValidation.Invalid cause) implements Result {}
 
-  /// Recompresses the batch at `position`, which has passed [BatchValidation].
+  /// Recompresses the batch at `position`, which has passed [BatchValidation]. Checks the values
+  /// unless `values` is null.
   ///
   /// @param batchBytesMax the most bytes that the new batch may have
-  public static Result apply(
-      ByteBuffer buffer, int position, RecordRules rules, Target target, int batchBytesMax) {
-    return apply(buffer, position, rules, null, target, batchBytesMax);
-  }
-
-  /// As above, and checks the values unless `values` is null.
   public static Result apply(
       ByteBuffer buffer,
       int position,

@@ -8,23 +8,12 @@ import io.floe.bench.RunOptions;
 import io.floe.bench.disk.ScratchDirectory;
 import io.floe.bench.engine.EmbeddedBenchmark;
 import io.floe.bench.engine.EngineBenchmark;
-import io.floe.bench.engine.ValidationBenchmark;
-import io.floe.bench.node.CommitBenchmark;
-import io.floe.bench.node.CompactionBenchmark;
 import io.floe.bench.node.FailoverBenchmark;
-import io.floe.bench.node.GroupBenchmark;
-import io.floe.bench.node.LinksBenchmark;
-import io.floe.bench.node.MetadataBenchmark;
-import io.floe.bench.node.MetricsBenchmark;
 import io.floe.bench.node.MirrorBenchmark;
 import io.floe.bench.node.PartitionsBenchmark;
 import io.floe.bench.node.QueueBenchmark;
-import io.floe.bench.node.SchemaBenchmark;
-import io.floe.bench.node.SecurityBenchmark;
 import io.floe.bench.node.ServerBenchmark;
-import io.floe.bench.node.SoakBenchmark;
 import io.floe.bench.node.StartBenchmark;
-import io.floe.bench.node.StreamBenchmark;
 import io.floe.bench.node.TableBenchmark;
 import io.floe.bench.node.TransactionBenchmark;
 import io.floe.bench.node.WarmUp;
@@ -83,24 +72,13 @@ public final class BenchMain implements Runnable {
             .addSubcommand(new Server(1))
             .addSubcommand("node", formerName(new Server(1)))
             .addSubcommand("cluster", formerName(new Server(3)))
-            .addSubcommand(new Soak())
             .addSubcommand(new Partitions())
-            .addSubcommand(new Links())
             .addSubcommand(new Start())
-            .addSubcommand(new Metadata())
-            .addSubcommand(new Groups())
-            .addSubcommand(new Commits())
             .addSubcommand(new Transactions())
             .addSubcommand(new Queues())
-            .addSubcommand(new Schemas())
             .addSubcommand(new Mirror())
             .addSubcommand(new Tables())
-            .addSubcommand(new Compaction())
             .addSubcommand(new Failover())
-            .addSubcommand(new Streams())
-            .addSubcommand(new Validation())
-            .addSubcommand(new Metrics())
-            .addSubcommand(new Security())
             .setCaseInsensitiveEnumValuesAllowed(true)
             .setUsageHelpAutoWidth(true)
             .setExecutionExceptionHandler(BenchMain::reportFailure);
@@ -169,23 +147,6 @@ public final class BenchMain implements Runnable {
   }
 
   @Command(
-      name = "soak",
-      mixinStandardHelpOptions = true,
-      description = "Ten minutes of bulk writes with retention on one node, second by second.")
-  static final class Soak extends Subcommand {
-    @Mixin SoakBenchmark.Options soak;
-
-    Soak() {
-      this(new SoakBenchmark.Options());
-    }
-
-    private Soak(SoakBenchmark.Options soak) {
-      super("soak", context -> SoakBenchmark.run(context, soak));
-      this.soak = soak;
-    }
-  }
-
-  @Command(
       name = "partitions",
       mixinStandardHelpOptions = true,
       description = "Throughput, latency, memory and failover with up to 10,000 active partitions.")
@@ -203,59 +164,12 @@ public final class BenchMain implements Runnable {
   }
 
   @Command(
-      name = "links",
-      mixinStandardHelpOptions = true,
-      description = "How soon writes resume after all links between nodes were down. Needs root.")
-  static final class Links extends Subcommand {
-    Links() {
-      super("links", LinksBenchmark::run);
-    }
-  }
-
-  @Command(
       name = "start",
       mixinStandardHelpOptions = true,
       description = "Time from exec to the first answer, and what an idle node costs.")
   static final class Start extends Subcommand {
     Start() {
       super("start", StartBenchmark::run);
-    }
-  }
-
-  @Command(
-      name = "metadata",
-      mixinStandardHelpOptions = true,
-      description = "Three nodes as a cluster: forming, idle cost, changes a second, fail-over.")
-  static final class Metadata extends Subcommand {
-    Metadata() {
-      super("metadata", MetadataBenchmark::run);
-    }
-  }
-
-  @Command(
-      name = "groups",
-      mixinStandardHelpOptions = true,
-      description = "Consumer groups: rebalance, fan-out, fail-over. Floe and Kafka 4.4.")
-  static final class Groups extends Subcommand {
-    Groups() {
-      super("groups", GroupBenchmark::run);
-    }
-  }
-
-  @Command(
-      name = "commits",
-      mixinStandardHelpOptions = true,
-      description = "Offset commits on one node and on three. Floe and Kafka 4.4.")
-  static final class Commits extends Subcommand {
-    @Mixin WarmUp warmUp;
-
-    Commits() {
-      this(new WarmUp());
-    }
-
-    private Commits(WarmUp warmUp) {
-      super("commits", context -> CommitBenchmark.run(context, warmUp));
-      this.warmUp = warmUp;
     }
   }
 
@@ -295,16 +209,6 @@ public final class BenchMain implements Runnable {
   }
 
   @Command(
-      name = "schemas",
-      mixinStandardHelpOptions = true,
-      description = "A registry with 10,000 schemas: lookups, registrations and a node's start.")
-  static final class Schemas extends Subcommand {
-    Schemas() {
-      super("schemas", SchemaBenchmark::run);
-    }
-  }
-
-  @Command(
       name = "mirror",
       mixinStandardHelpOptions = true,
       description = "Copying from Kafka to three nodes: a mirror and MirrorMaker 2.")
@@ -334,25 +238,6 @@ public final class BenchMain implements Runnable {
   }
 
   @Command(
-      name = "compaction",
-      mixinStandardHelpOptions = true,
-      description =
-          "A compaction pass: its memory with 20 million keys, its rate beside Kafka 4.4, and"
-              + " produce latency while it runs.")
-  static final class Compaction extends Subcommand {
-    @Mixin CompactionBenchmark.Parts parts;
-
-    Compaction() {
-      this(new CompactionBenchmark.Parts());
-    }
-
-    private Compaction(CompactionBenchmark.Parts parts) {
-      super("compaction", context -> CompactionBenchmark.run(context, parts));
-      this.parts = parts;
-    }
-  }
-
-  @Command(
       name = "failover",
       mixinStandardHelpOptions = true,
       description =
@@ -367,46 +252,6 @@ public final class BenchMain implements Runnable {
     private Failover(FailoverBenchmark.Options scenarios) {
       super("failover", context -> FailoverBenchmark.run(context, scenarios));
       this.scenarios = scenarios;
-    }
-  }
-
-  @Command(
-      name = "streams",
-      mixinStandardHelpOptions = true,
-      description = "One topic read as a Pekko stream, natively and by Kafka's protocol.")
-  static final class Streams extends Subcommand {
-    Streams() {
-      super("streams", StreamBenchmark::run);
-    }
-  }
-
-  @Command(
-      name = "validation",
-      mixinStandardHelpOptions = true,
-      description = "Time to validate a produced batch, for each codec. Floe and Kafka 4.4.")
-  static final class Validation extends Subcommand {
-    Validation() {
-      super("validation", ValidationBenchmark::run);
-    }
-  }
-
-  @Command(
-      name = "metrics",
-      mixinStandardHelpOptions = true,
-      description = "A scrape of 10,000 partitions, and what metrics cost in throughput and CPU.")
-  static final class Metrics extends Subcommand {
-    Metrics() {
-      super("metrics", MetricsBenchmark::run);
-    }
-  }
-
-  @Command(
-      name = "security",
-      mixinStandardHelpOptions = true,
-      description = "What TLS costs Floe and Kafka 4.4, and what ACLs cost Floe.")
-  static final class Security extends Subcommand {
-    Security() {
-      super("security", SecurityBenchmark::run);
     }
   }
 

@@ -75,18 +75,13 @@ final class FloeServer implements Server {
     }
   }
 
-  /// Where a node's data is.
-  static Path dataDirectory(Path directory, int node) {
-    return directory.resolve("data-" + node);
-  }
-
   private static List<String> arguments(
       Path directory, int id, String host, List<String> addresses) {
     List<String> arguments =
         new ArrayList<>(
             List.of(
                 "--data-dir",
-                dataDirectory(directory, id).toString(),
+                directory.resolve("data-" + id).toString(),
                 "--node-id",
                 Integer.toString(id),
                 "--kafka",
@@ -123,11 +118,6 @@ final class FloeServer implements Server {
   @Override
   public String bootstrap() {
     return ready.stream().map(ReadyLine::kafka).collect(Collectors.joining(","));
-  }
-
-  /// `host:port` of the first node's native listener.
-  String nativeClients() {
-    return String.valueOf(ready.getFirst().nativeClients());
   }
 
   /// `host:port` of the first node's HTTP listener.

@@ -48,14 +48,14 @@ final class KafkaServer implements Server {
   private final Hosts hosts;
   private final Path directory;
   private final List<String> flags = new ArrayList<>();
-  private String moreListeners = "";
-  private String moreSettings = "";
-  private @Nullable NodeKeys keys;
+  private final @Nullable NodeKeys keys;
   private Duration startTime = Duration.ZERO;
 
-  private KafkaServer(Path directory, List<String> heapFlags, Hosts hosts) {
+  private KafkaServer(
+      Path directory, List<String> heapFlags, Hosts hosts, @Nullable NodeKeys keys) {
     this.directory = directory;
     this.hosts = hosts;
+    this.keys = keys;
     flags.addAll(heapFlags);
     flags.addAll(FLAGS);
   }
@@ -78,28 +78,7 @@ final class KafkaServer implements Server {
   static KafkaServer start(
       Path directory, List<String> heapFlags, Hosts hosts, @Nullable NodeKeys keys)
       throws IOException, InterruptedException {
-    KafkaServer server = new KafkaServer(directory, heapFlags, hosts);
-    server.keys = keys;
-    return start(server);
-  }
-
-  /// One broker with a second listener, which has TLS.
-  ///
-  /// @param keyStore PEM, with the key and the certificate
-  static KafkaServer startWithTls(Path directory, List<String> heapFlags, int port, Path keyStore)
-      throws IOException, InterruptedException {
-    KafkaServer server = new KafkaServer(directory, heapFlags, Hosts.loopback(1));
-    server.moreListeners = ",SSL://127.0.0.1:" + port;
-    server.moreSettings =
-        """
-        ssl.keystore.type=PEM
-        ssl.keystore.location=%s
-        """
-            .formatted(keyStore);
-    return start(server);
-  }
-
-  private static KafkaServer start(KafkaServer server) throws IOException, InterruptedException {
+    KafkaServer server = new KafkaServer(directory, heapFlags, hosts, keys);
     try {
       server.begin();
       return server;
@@ -173,11 +152,11 @@ final class KafkaServer implements Server {
     for (int i = 0; i < nodes; i++) {
       voters.add((i + 1) + "@" + controllers.get(i));
     }
-    String listeners = moreListeners;
-    String settings = moreSettings;
+    String listeners = "";
+    String settings = "";
     if (keys != null) {
-      listeners += ",SSL://" + hosts.address(id) + ":" + FreePorts.next();
-      settings += keys.kafkaSettings(id);
+      listeners = ",SSL://" + hosts.address(id) + ":" + FreePorts.next();
+      settings = keys.kafkaSettings(id);
     }
     Files.writeString(
         file,

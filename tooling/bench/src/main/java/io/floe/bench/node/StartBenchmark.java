@@ -55,18 +55,20 @@ public final class StartBenchmark {
     context.progress().step("a start of each that does not count");
     measure(floe, "floe-first", false, false);
     measure(kafka, "kafka-first", false, false);
-    Clients clients = new Clients(context.scratch().directory("client-logs"));
+    Path logs = context.scratch().directory("test-kit");
     int rounds = context.options().rounds();
     for (int round = 1; round <= rounds; round++) {
       measure(floe, "floe-" + round, true, round == rounds);
       measureWithoutHttp("floe-no-http-" + round);
       measure(kafka, "kafka-" + round, true, round == rounds);
       context.progress().step("FloeTestKit");
-      double[] seconds = clients.startTestKit(context.home(), TEST_FLAGS);
+      double[] seconds =
+          TestKitDriver.measure(context.home(), TEST_FLAGS, logs.resolve(round + ".log"));
       log.add(TEST_KIT, FIRST, "seconds", seconds[0]);
       log.add(TEST_KIT, SECOND, "seconds", seconds[1]);
-      log.add(
-          TEST_KIT, FIRST_UNTUNED, "seconds", clients.startTestKit(context.home(), List.of())[0]);
+      double[] untuned =
+          TestKitDriver.measure(context.home(), List.of(), logs.resolve(round + "-untuned.log"));
+      log.add(TEST_KIT, FIRST_UNTUNED, "seconds", untuned[0]);
     }
     List<Series> series = log.series();
     return new Report(

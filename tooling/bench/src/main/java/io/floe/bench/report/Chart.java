@@ -12,10 +12,6 @@ public final class Chart {
   private static final int BAR_HEIGHT = 20;
   private static final int LABEL_WIDTH = 150;
   private static final int BAR_WIDTH = 200;
-  private static final int PLOT_LEFT = 70;
-  private static final int PLOT_WIDTH = WIDTH - PLOT_LEFT - 30;
-  private static final int PLOT_HEIGHT = 120;
-  private static final int TICKS = 4;
   private static final String OWN = "#0b6bcb";
   private static final String OTHER = "#9aa5b1";
 
@@ -37,16 +33,6 @@ public final class Chart {
     return chart.svg(TITLE_HEIGHT + (panels.size() + 1) / 2 * panelHeight);
   }
 
-  /// A panel for each series, whose values are those of successive seconds.
-  public static String timeline(String title, List<Series> panels) {
-    Chart chart = new Chart(title);
-    int panelHeight = HEADING_HEIGHT + PLOT_HEIGHT + 26;
-    for (int i = 0; i < panels.size(); i++) {
-      chart.linePanel(TITLE_HEIGHT + i * panelHeight, panels.get(i));
-    }
-    return chart.svg(TITLE_HEIGHT + panels.size() * panelHeight);
-  }
-
   private void barPanel(int left, int top, List<Series> bars) {
     Series first = bars.getFirst();
     text(left, top + 16, "font-weight='bold'", first.workload() + ": " + first.quantity());
@@ -65,28 +51,6 @@ public final class Chart {
           x + spread.min() * scale, y + 7.5, x + spread.max() * scale);
       text(x + spread.max() * scale + 6, y + 12, "", Table.number(spread.median()));
     }
-  }
-
-  private void linePanel(int top, Series series) {
-    text(12, top + 14, "font-weight='bold'", series.quantity());
-    List<Double> values = series.rounds();
-    double ceiling = ceiling(series.spread().max());
-    int bottom = top + HEADING_HEIGHT + PLOT_HEIGHT;
-    for (int tick = 0; tick <= TICKS; tick++) {
-      int y = bottom - tick * PLOT_HEIGHT / TICKS;
-      add("<path d='M%d %dh%d' stroke='#e4e7eb'/>", PLOT_LEFT, y, PLOT_WIDTH);
-      text(PLOT_LEFT - 6, y + 4, "text-anchor='end'", Table.number(ceiling * tick / TICKS));
-      double x = PLOT_LEFT + (double) tick * PLOT_WIDTH / TICKS;
-      text(x, bottom + 16, "text-anchor='middle'", tick * values.size() / TICKS + " s");
-    }
-    body.append("<polyline fill='none' stroke='" + OWN + "' points='");
-    for (int i = 0; i < values.size(); i++) {
-      double x = PLOT_LEFT + (i + 1.0) * PLOT_WIDTH / values.size();
-      body.append(
-          String.format(
-              Locale.ROOT, "%.1f,%.1f ", x, bottom - values.get(i) / ceiling * PLOT_HEIGHT));
-    }
-    body.append("'/>\n");
   }
 
   /// The smallest round number that is at least the value.

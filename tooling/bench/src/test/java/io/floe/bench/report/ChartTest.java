@@ -35,12 +35,4 @@ final class ChartTest {
     assertThat(attribute(chart, "rect", 2, "width")).isEqualTo("200.0");
     assertThat(chart.getDocumentElement().getTextContent()).contains(other.contender());
   }
-
-  @Test
-  void aTimelineHasAPointForEachSecondEvenIfAllAreZero() throws Exception {
-    Series idle = new Series("soak", "Floe", "MiB/s", List.of(0.0, 0.0, 0.0));
-    Document chart = parse(Chart.timeline("Soak", List.of(idle)));
-
-    assertThat(attribute(chart, "polyline", 0, "points")).matches("(\\d+\\.\\d,186\\.0 ){3}");
-  }
 }
