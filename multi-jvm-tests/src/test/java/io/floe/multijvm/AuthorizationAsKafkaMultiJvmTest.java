@@ -85,8 +85,8 @@ final class AuthorizationAsKafkaMultiJvmTest {
         """
             .formatted(AlicePrincipal.class.getName());
     try (AclNode floe = AclNode.startFloe(nodes, directory.resolve("floe"));
-        KafkaBroker broker =
-            KafkaBroker.start(directory.resolve("kafka"), ",ALICE://" + alice, settings);
+        SourceKafka broker =
+            SourceKafka.reference(directory.resolve("kafka"), ",ALICE://" + alice, settings);
         AclNode kafka = new AclNode(broker.bootstrap(), alice)) {
       List<String> expected = run(kafka);
       List<String> actual = run(floe);

@@ -1,13 +1,11 @@
 package io.floe.multijvm;
 
-import io.floe.actors.node.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.common.Uuid;
 
 /// A long-running program of Apache Kafka in a JVM of its own, with its log in a directory of the
 /// test. The system property `floe.test.kafka.classpath` selects the jars of another Kafka version.
@@ -17,10 +15,6 @@ final class KafkaProgram implements AutoCloseable {
 
   private final Process process;
   private final Path log;
-
-  private KafkaProgram(Path directory, String name, String... mainAndArguments) throws IOException {
-    this(System.getProperty(OTHER_KAFKA, Commands.jars()), directory, name, mainAndArguments);
-  }
 
   private KafkaProgram(String classPath, Path directory, String name, String... mainAndArguments)
       throws IOException {
@@ -50,43 +44,9 @@ final class KafkaProgram implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
   }
 
-  /// Formats and starts a broker that is its own controller. Does not wait until it is ready.
-  static KafkaProgram broker(Path directory, String address)
-      throws IOException, InterruptedException {
-    Path config = directory.resolve("server.properties");
-    Files.writeString(
-        config,
-        """
-        process.roles=broker,controller
-        node.id=1
-        controller.quorum.voters=1@127.0.0.1:%2$d
-        listeners=PLAINTEXT://%1$s,CONTROLLER://127.0.0.1:%2$d
-        controller.listener.names=CONTROLLER
-        log.dirs=%3$s
-        offsets.topic.num.partitions=1
-        offsets.topic.replication.factor=1
-        transaction.state.log.num.partitions=1
-        transaction.state.log.replication.factor=1
-        transaction.state.log.min.isr=1
-        group.initial.rebalance.delay.ms=0
-        log.cleaner.dedupe.buffer.size=2097152
-        """
-            .formatted(address, FreePorts.next(), directory.resolve("kafka-data")));
-    String id = "--cluster-id=" + Uuid.randomUuid();
-    try (KafkaProgram format =
-        new KafkaProgram(
-            directory,
-            "format",
-            "kafka.tools.StorageTool",
-            "format",
-            id,
-            "-c",
-            config.toString())) {
-      if (format.process.waitFor() != 0) {
-        throw new AssertionError("Kafka did not format its directory: " + format.log());
-      }
-    }
-    return new KafkaProgram(directory, "kafka", "kafka.Kafka", config.toString());
+  /// The jars of the selected Kafka version, for a broker.
+  static String selectedJars() {
+    return System.getProperty(OTHER_KAFKA, Commands.jars());
   }
 
   /// Starts what `connect-mirror-maker.sh` starts, from a directory of jars.

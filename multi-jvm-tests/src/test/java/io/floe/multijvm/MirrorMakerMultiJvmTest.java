@@ -4,7 +4,6 @@ import static io.floe.multijvm.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.floe.actors.node.FreePorts;
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.TestCluster;
 import java.io.IOException;
@@ -69,15 +68,16 @@ final class MirrorMakerMultiJvmTest {
 
   @RegisterExtension final ClusterFixture fixture = new ClusterFixture();
 
-  private final String kafkaAddress = "127.0.0.1:" + FreePorts.next();
   private final long beganMillis = System.currentTimeMillis();
+  private String kafkaAddress = "";
   private String floeAddress = "";
 
   @Test
   void movesTopicsSettingsAndGroupsFromKafka() throws Exception {
     Path jars = Applications.jars("mirror-maker");
     TestCluster cluster = fixture.onLoopback(ClusterOptions.of(3));
-    try (KafkaProgram _ = KafkaProgram.broker(fixture.directory(), kafkaAddress)) {
+    try (SourceKafka broker = startKafka()) {
+      kafkaAddress = broker.bootstrap();
       cluster.form(3);
       floeAddress = cluster.kafka(1);
       try (Admin kafka = Admin.create(Map.of("bootstrap.servers", kafkaAddress));
@@ -107,7 +107,8 @@ final class MirrorMakerMultiJvmTest {
   void copiesRecordsAndGroupsBackToKafka() throws Exception {
     Path jars = Applications.jars("mirror-maker");
     TestCluster cluster = fixture.onLoopback(ClusterOptions.of(1));
-    try (KafkaProgram _ = KafkaProgram.broker(fixture.directory(), kafkaAddress)) {
+    try (SourceKafka broker = startKafka()) {
+      kafkaAddress = broker.bootstrap();
       cluster.form(1);
       floeAddress = cluster.kafka(1);
       String back =
@@ -142,7 +143,6 @@ final class MirrorMakerMultiJvmTest {
         produce(floeAddress, ORDERS_0, 0, RECORDS);
         produce(floeAddress, ORDERS_1, 0, RECORDS);
         commit(floe, "billing", RECORDS, RECORDS);
-        eventually(() -> assertThat(kafka.describeCluster().nodes().get()).hasSize(1));
         try (KafkaProgram _ = KafkaProgram.mirrorMaker(jars, fixture.directory(), back)) {
           eventually(
               () -> assertThat(offsets(kafka, "billing")).isEqualTo(offsets(floe, "billing")));
@@ -151,6 +151,11 @@ final class MirrorMakerMultiJvmTest {
         }
       }
     }
+  }
+
+  private SourceKafka startKafka() throws Exception {
+    return SourceKafka.start(
+        fixture.directory().resolve("kafka"), KafkaProgram.selectedJars(), 1, "", "");
   }
 
   private static String fromGuide(String regex) throws IOException {
@@ -169,7 +174,6 @@ final class MirrorMakerMultiJvmTest {
   }
 
   private void fill(Admin kafka) throws Exception {
-    eventually(() -> assertThat(kafka.describeCluster().nodes().get()).hasSize(1));
     kafka
         .createTopics(
             List.of(

@@ -49,8 +49,8 @@ final class ShareGroupsAsKafkaMultiJvmTest {
   void floeAnswersEachScriptAsKafkaDoes() throws Exception {
     List<String> scripts = scripts();
     List<Outcome> expected;
-    try (KafkaBroker kafka =
-        KafkaBroker.start(
+    try (SourceKafka kafka =
+        SourceKafka.reference(
             directory.resolve("kafka"), "", KAFKA_SETTINGS + SHORT_LOCKS + "\n" + NO_DELAY)) {
       expected = run("kafka", kafka.bootstrap(), scripts);
     }

@@ -46,6 +46,19 @@ final class SourceKafka implements AutoCloseable {
     return start(directory, Commands.jars(), brokers, "", settings);
   }
 
+  /// One broker whose answers a test compares with Floe's. It can load the test's classes, and
+  /// delays a group's first rebalance as Kafka does by default.
+  ///
+  /// @param listeners more listeners, each after a comma
+  static SourceKafka reference(Path directory, String listeners, String settings) throws Exception {
+    return start(
+        directory,
+        System.getProperty("java.class.path"),
+        1,
+        listeners,
+        "offsets.topic.num.partitions=1\ngroup.initial.rebalance.delay.ms=3000\n" + settings);
+  }
+
   /// @param listeners more of a single broker, each after a comma
   static SourceKafka start(
       Path directory, String classPath, int brokers, String listeners, String settings)
@@ -56,6 +69,9 @@ final class SourceKafka implements AutoCloseable {
       return kafka;
     } catch (Exception | AssertionError e) {
       kafka.close();
+      for (KafkaProgram program : kafka.running.values()) {
+        e.addSuppressed(new AssertionError("Kafka's log:\n" + program.log()));
+      }
       throw e;
     }
   }

@@ -3,6 +3,7 @@ package io.floe.multijvm;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.testsupport.Waits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,7 +51,7 @@ final class TopicSettingsAsKafkaMultiJvmTest {
   @Test
   void floeAnswersAndStoresWhatKafkaDoes() throws Exception {
     nodes.start(directory.resolve("floe"));
-    try (KafkaBroker kafka = KafkaBroker.start(directory.resolve("kafka"));
+    try (SourceKafka kafka = SourceKafka.reference(directory.resolve("kafka"), "", "");
         Session onKafka = new Session(kafka.bootstrap());
         Session onFloe = new Session(nodes.bootstrap())) {
       List<String> expected = run(onKafka);
@@ -154,11 +155,7 @@ final class TopicSettingsAsKafkaMultiJvmTest {
       }
       admin.createTopics(List.of(new NewTopic(name(), 1, (short) 1).configs(configs))).all().get();
       // Kafka creates the partition after it has answered.
-      long deadlineNanos = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-      while (read().errorCode() != 0) {
-        assertThat(System.nanoTime() - deadlineNanos).as("%s is served", name()).isNegative();
-        Thread.sleep(10);
-      }
+      Waits.await().alias(name() + " is served").until(() -> read().errorCode() == 0);
     }
 
     void produce(MemoryRecords batch) throws IOException {

@@ -50,7 +50,7 @@ final class TransactionsAsKafkaMultiJvmTest {
         transaction.state.log.min.isr=1
         transaction.abort.timed.out.transaction.cleanup.interval.ms=100
         """;
-    try (KafkaBroker kafka = KafkaBroker.start(directory.resolve("kafka"), "", settings)) {
+    try (SourceKafka kafka = SourceKafka.reference(directory.resolve("kafka"), "", settings)) {
       List<String> expected =
           run(kafka.bootstrap(), scripts).stream()
               .map(step -> step.replace("! [INVALID_TXN_STATE]", "! [PRODUCER_FENCED]"))
