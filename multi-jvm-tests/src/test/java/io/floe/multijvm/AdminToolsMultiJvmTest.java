@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.multijvm.Commands.Result;
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.TestCluster;
+import io.floe.testsupport.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -135,11 +136,8 @@ final class AdminToolsMultiJvmTest {
   }
 
   private static void awaitNoLeader(Admin admin, int node) throws Exception {
-    long deadline = System.nanoTime() + 60_000_000_000L;
-    while (leaders(admin).containsValue(node)) {
-      assertThat(System.nanoTime()).as("node " + node + " still leads").isLessThan(deadline);
-      Thread.sleep(100);
-    }
+    Waits.awaitSlowly(Duration.ofMinutes(1))
+        .untilAsserted(() -> assertThat(leaders(admin)).doesNotContainValue(node));
   }
 
   private static Map<Integer, Integer> leaders(Admin admin) throws Exception {
@@ -172,14 +170,10 @@ final class AdminToolsMultiJvmTest {
   }
 
   /// Segments that were written while a node was drained have no copy there until it is made.
-  private static void awaitAllCopies(String bootstrap) throws InterruptedException {
-    long deadline = System.nanoTime() + 60_000_000_000L;
-    Result doctor = Commands.floe("", "doctor", "-b", bootstrap);
-    while (doctor.exitCode() != 0) {
-      assertThat(System.nanoTime()).as(doctor.out()).isLessThan(deadline);
-      Thread.sleep(200);
-      doctor = Commands.floe("", "doctor", "-b", bootstrap);
-    }
+  private static void awaitAllCopies(String bootstrap) {
+    Waits.awaitSlowly(Duration.ofMinutes(1))
+        .until(
+            () -> Commands.floe("", "doctor", "-b", bootstrap), doctor -> doctor.exitCode() == 0);
   }
 
   /// Nearly all bytes come from the node in the consumer's rack, whoever the leaders are.
@@ -273,20 +267,17 @@ final class AdminToolsMultiJvmTest {
     }
   }
 
-  private static void awaitCopies(Admin admin, String topic, int wished) throws Exception {
-    long deadline = System.nanoTime() + 60_000_000_000L;
-    int copies = 0;
-    while (copies != wished) {
-      assertThat(System.nanoTime()).as(copies + " copies of " + topic).isLessThan(deadline);
-      Thread.sleep(100);
-      copies =
-          Objects.requireNonNull(
-                  admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic))
-              .partitions()
-              .getFirst()
-              .isr()
-              .size();
-    }
+  private static void awaitCopies(Admin admin, String topic, int wished) {
+    Waits.awaitSlowly(Duration.ofMinutes(1))
+        .alias("copies of " + topic)
+        .until(
+            () ->
+                Objects.requireNonNull(
+                        admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic))
+                    .partitions()
+                    .getFirst()
+                    .isr(),
+            isr -> isr.size() == wished);
   }
 
   /// By Kafka's tool, and by librdkafka, which shares no code with it.

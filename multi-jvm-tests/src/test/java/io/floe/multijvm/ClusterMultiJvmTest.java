@@ -2,6 +2,7 @@ package io.floe.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.testsupport.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,15 +52,9 @@ final class ClusterMultiJvmTest {
 
   /// Waits for one: a machine that stalls for a second causes an election at any time.
   private int leader(int via) throws ExecutionException, InterruptedException, TimeoutException {
-    long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-    while (true) {
-      int leader = cluster.quorum(via).leaderId();
-      if (leader > 0) {
-        return leader;
-      }
-      assertThat(System.nanoTime()).as("node %d knows a leader", via).isLessThan(end);
-      Thread.sleep(100);
-    }
+    return Waits.awaitSlowly(Duration.ofMinutes(1))
+        .alias("node " + via + " knows a leader")
+        .until(() -> cluster.quorum(via).leaderId(), leader -> leader > 0);
   }
 
   /// A confirmation waits for two seconds for a node that is slow to show the topic.

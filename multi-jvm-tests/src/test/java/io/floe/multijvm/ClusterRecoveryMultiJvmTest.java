@@ -10,6 +10,7 @@ import io.floe.cli.process.Launcher;
 import io.floe.cli.process.NodeProcess;
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.TestCluster;
+import io.floe.testsupport.Waits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,11 +42,7 @@ final class ClusterRecoveryMultiJvmTest {
   @RegisterExtension final ClusterFixture fixture = new ClusterFixture();
 
   static void eventually(String what, Callable<Boolean> condition) throws Exception {
-    long deadlineNanos = System.nanoTime() + LIMIT.toNanos();
-    while (!condition.call()) {
-      assertThat(System.nanoTime()).as(what + " in time").isLessThan(deadlineNanos);
-      Thread.sleep(100);
-    }
+    Waits.awaitSlowly(LIMIT).alias(what).until(condition);
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.floe.multijvm.cluster.Tool;
 import io.floe.multijvm.fault.Fault;
 import io.floe.multijvm.fault.Faults;
 import io.floe.multijvm.fault.Proof;
+import io.floe.testsupport.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -252,11 +253,10 @@ final class DataPathFaultsMultiJvmTest {
 
     void awaitAcknowledged(long more) throws InterruptedException {
       long wanted = acknowledged() + more;
-      long end = System.nanoTime() + LIMIT.toNanos();
-      while (acknowledged() < wanted) {
-        assertThat(System.nanoTime()).as("%d of %d", acknowledged(), wanted).isLessThan(end);
-        Thread.sleep(20);
-      }
+      Waits.await()
+          .atMost(LIMIT)
+          .alias(wanted + " acknowledged")
+          .until(this::acknowledged, count -> count >= wanted);
     }
 
     /// Each number once, in order, where it was said to be.

@@ -1,5 +1,6 @@
 package io.floe.multijvm;
 
+import io.floe.testsupport.Waits;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 
@@ -19,17 +20,10 @@ final class Eventually {
   /// Repeats the assertions until they pass. A failed admin call, such as one about a topic that
   /// does not exist yet, counts as a failed assertion.
   static void eventually(Assertions assertions) throws Exception {
-    long deadline = System.nanoTime() + LIMIT.toNanos();
-    while (true) {
-      try {
-        assertions.check();
-        return;
-      } catch (AssertionError | ExecutionException notYet) {
-        if (System.nanoTime() - deadline > 0) {
-          throw notYet;
-        }
-        Thread.sleep(PAUSE);
-      }
-    }
+    Waits.await()
+        .atMost(LIMIT)
+        .pollInterval(PAUSE)
+        .ignoreExceptionsInstanceOf(ExecutionException.class)
+        .untilAsserted(assertions::check);
   }
 }

@@ -13,6 +13,7 @@ import io.floe.embedded.EmbeddedTopic;
 import io.floe.embedded.Sync;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.testsupport.Waits;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -134,17 +135,12 @@ final class FileSystemsMultiJvmTest {
   }
 
   private static long appendWhenThereIsSpace(EmbeddedTopic topic) throws InterruptedException {
-    long deadlineNanos = System.nanoTime() + Duration.ofSeconds(90).toNanos();
-    while (true) {
-      try {
-        return topic.append(new byte[1_000]);
-      } catch (EmbeddedException e) {
-        if (e.reason() != EmbeddedException.Reason.NO_SPACE || System.nanoTime() > deadlineNanos) {
-          throw e;
-        }
-        Thread.sleep(100);
-      }
-    }
+    return Waits.awaitSlowly(Duration.ofSeconds(90))
+        .ignoreExceptionsMatching(
+            e ->
+                e instanceof EmbeddedException refused
+                    && refused.reason() == EmbeddedException.Reason.NO_SPACE)
+        .until(() -> topic.append(new byte[1_000]), _ -> true);
   }
 
   @Test

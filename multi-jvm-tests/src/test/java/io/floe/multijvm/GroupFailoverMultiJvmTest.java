@@ -2,6 +2,7 @@ package io.floe.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.testsupport.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -123,11 +123,10 @@ final class GroupFailoverMultiJvmTest {
     /// Waits until every group has committed so many times more, or it failed.
     void awaitRounds(int more) {
       long wanted = rounds.get() + more;
-      long deadline = System.nanoTime() + Duration.ofSeconds(90).toNanos();
-      while (rounds.get() < wanted && failure.get() == null) {
-        assertThat(System.nanoTime()).as("nothing is committed any more").isLessThan(deadline);
-        LockSupport.parkNanos(20_000_000);
-      }
+      Waits.await()
+          .atMost(Duration.ofSeconds(90))
+          .alias("commits go on")
+          .until(() -> rounds.get() >= wanted || failure.get() != null);
     }
 
     private void commit(Admin admin, String group, long offset) throws InterruptedException {

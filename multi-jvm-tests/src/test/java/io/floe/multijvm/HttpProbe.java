@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.floe.actors.node.HostPort;
+import io.floe.testsupport.Waits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -67,10 +68,6 @@ final class HttpProbe {
 
   static void await(String url, Predicate<Reply> isWanted)
       throws IOException, InterruptedException {
-    long deadlineNanos = System.nanoTime() + LIMIT.toNanos();
-    for (Reply reply = get(url); !isWanted.test(reply); reply = get(url)) {
-      assertThat(System.nanoTime() - deadlineNanos).as("%s answers %s", url, reply).isNegative();
-      Thread.sleep(100);
-    }
+    Waits.awaitSlowly(LIMIT).alias(url).until(() -> get(url), isWanted);
   }
 }

@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.cli.process.NodeProcess;
 import io.floe.multijvm.Commands.Result;
+import io.floe.testsupport.Waits;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,18 +23,16 @@ final class InspectCommandMultiJvmTest {
   @TempDir Path dataDir;
 
   private static void awaitFooter(Path segments) throws Exception {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (true) {
-      try (Stream<Path> files = Files.walk(segments)) {
-        if (files.anyMatch(file -> file.toString().endsWith(".footer"))) {
-          return;
-        }
-      } catch (UncheckedIOException e) {
-        // A temporary file got its name meanwhile: look again.
-      }
-      assertThat(System.nanoTime()).as("no footer within a minute").isLessThan(deadline);
-      Thread.sleep(20);
-    }
+    // A temporary file may be renamed during the walk.
+    Waits.awaitSlowly(Duration.ofMinutes(1))
+        .alias("a footer is written")
+        .ignoreException(UncheckedIOException.class)
+        .until(
+            () -> {
+              try (Stream<Path> files = Files.walk(segments)) {
+                return files.anyMatch(file -> file.toString().endsWith(".footer"));
+              }
+            });
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.floe.multijvm;
 
 import io.floe.cli.check.History;
+import io.floe.testsupport.Waits;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -174,13 +175,10 @@ final class Load implements AutoCloseable {
   void finish(Duration limit) throws InterruptedException {
     isStopped = true;
     thread.join(limit);
-    long deadlineNanos = System.nanoTime() + limit.toNanos();
-    while (thread.isAlive() || inFlight() > 0) {
-      if (System.nanoTime() > deadlineNanos) {
-        throw new AssertionError(inFlight() + " records have no fate yet");
-      }
-      Thread.sleep(5);
-    }
+    Waits.await()
+        .atMost(limit)
+        .alias("no record is in flight")
+        .until(this::inFlight, _ -> !thread.isAlive() && inFlight() <= 0);
   }
 
   /// Sends nothing more and forgets what is in flight: its fate stays unknown.

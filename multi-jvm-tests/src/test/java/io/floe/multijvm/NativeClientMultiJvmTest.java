@@ -19,6 +19,7 @@ import io.floe.client.Subscriptions;
 import io.floe.client.TopicPartition;
 import io.floe.client.embedded.EmbeddedFloe;
 import io.floe.client.embedded.EmbeddedFloeSettings;
+import io.floe.testsupport.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -199,11 +200,10 @@ final class NativeClientMultiJvmTest {
   }
 
   private static void awaitCount(AtomicInteger count, int wanted) throws InterruptedException {
-    long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(4);
-    while (count.get() < wanted) {
-      assertThat(System.nanoTime()).as("%s of %s", count, wanted).isLessThan(deadlineNanos);
-      Thread.sleep(20);
-    }
+    Waits.await()
+        .atMost(Duration.ofMinutes(4))
+        .alias("count of " + wanted)
+        .until(count::get, now -> now >= wanted);
   }
 
   private void createTopics(String... names) throws Exception {

@@ -12,6 +12,7 @@ import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.history.History;
 import io.floe.multijvm.workload.LogWorkload;
 import io.floe.multijvm.workload.Workload;
+import io.floe.testsupport.Waits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -119,10 +120,6 @@ final class NewAddressMultiJvmTest {
   }
 
   private static void await(String what, Callable<Boolean> condition) throws Exception {
-    long deadlineNanos = System.nanoTime() + LIMIT.toNanos();
-    while (!condition.call()) {
-      assertThat(deadlineNanos - System.nanoTime()).as("time left for %s", what).isPositive();
-      Thread.sleep(100);
-    }
+    Waits.awaitSlowly(LIMIT).alias(what).until(condition);
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.fault.BitFlips;
+import io.floe.testsupport.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -33,11 +34,7 @@ final class OperatorCommandsMultiJvmTest {
   }
 
   private static void eventually(Attempt attempt) throws Exception {
-    long end = System.nanoTime() + LIMIT.toNanos();
-    while (!attempt.succeeds()) {
-      assertThat(System.nanoTime()).as("in time").isLessThan(end);
-      Thread.sleep(500);
-    }
+    Waits.await().atMost(LIMIT).pollInterval(Duration.ofMillis(500)).until(attempt::succeeds);
   }
 
   private static void createTopic(String node) throws Exception {

@@ -8,6 +8,7 @@ import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.fault.Fault;
 import io.floe.multijvm.fault.Faults;
 import io.floe.multijvm.fault.Proof;
+import io.floe.testsupport.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -314,19 +315,7 @@ final class PartitionMultiJvmTest {
   }
 
   /// A node that was cut off for long starts anew in its process, and does not answer meanwhile.
-  private static void await(Condition condition) throws InterruptedException {
-    long end = System.nanoTime() + LIMIT.toNanos();
-    IOException last = null;
-    while (System.nanoTime() < end) {
-      try {
-        if (condition.holds()) {
-          return;
-        }
-      } catch (IOException notNow) {
-        last = notNow;
-      }
-      Thread.sleep(100);
-    }
-    throw new AssertionError("not within " + LIMIT.toSeconds() + " s", last);
+  private static void await(Condition condition) {
+    Waits.awaitSlowly(LIMIT).ignoreExceptionsInstanceOf(IOException.class).until(condition::holds);
   }
 }

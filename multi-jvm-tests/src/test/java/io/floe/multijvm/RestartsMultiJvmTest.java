@@ -9,6 +9,7 @@ import io.floe.multijvm.fault.Fault;
 import io.floe.multijvm.fault.Faults;
 import io.floe.multijvm.fault.Proof;
 import io.floe.multijvm.matrix.RestartRun;
+import io.floe.testsupport.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -64,12 +65,13 @@ final class RestartsMultiJvmTest {
       Proof proof = pause.end();
       assertThat(proof.isBitten()).as(proof.evidence()).isTrue();
     }
-    long end = System.nanoTime() + TestCluster.READY_LIMIT.toNanos();
-    while (!Files.readString(cluster.log(sleeper)).contains("received a metadata snapshot")
-        || !Long.toString(value).equals(shown(cluster, sleeper))) {
-      assertThat(System.nanoTime()).as("log of node " + sleeper).isLessThan(end);
-      Thread.sleep(100);
-    }
+    String latest = Long.toString(value);
+    Waits.awaitSlowly(TestCluster.READY_LIMIT)
+        .alias("log of node " + sleeper)
+        .until(
+            () ->
+                Files.readString(cluster.log(sleeper)).contains("received a metadata snapshot")
+                    && latest.equals(shown(cluster, sleeper)));
     assertThat(cluster.node(sleeper).pid()).isEqualTo(pid);
     assertThat(cluster.deaths()).isNull();
   }

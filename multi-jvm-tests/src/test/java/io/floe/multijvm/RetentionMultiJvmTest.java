@@ -6,6 +6,7 @@ import io.floe.multijvm.Commands.Result;
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.NodeView;
 import io.floe.multijvm.cluster.TestCluster;
+import io.floe.testsupport.Waits;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -71,13 +73,9 @@ final class RetentionMultiJvmTest {
 
   private static void awaitLessThan(TestCluster cluster, int node, long bytes)
       throws InterruptedException {
-    long end = System.nanoTime() + MINUTE.toNanos();
-    while (segmentBytes(cluster.dataDir(node)) >= bytes) {
-      assertThat(System.nanoTime())
-          .as("node " + node + " holds " + segmentBytes(cluster.dataDir(node)) + " bytes")
-          .isLessThan(end);
-      Thread.sleep(200);
-    }
+    Waits.awaitSlowly(MINUTE)
+        .alias("bytes on node " + node)
+        .until(() -> segmentBytes(cluster.dataDir(node)), held -> held < bytes);
   }
 
   private static void produce(String bootstrap, int records) throws Exception {
@@ -102,22 +100,18 @@ final class RetentionMultiJvmTest {
     }
   }
 
-  private static long earliest(Admin admin) throws Exception {
-    long end = System.nanoTime() + MINUTE.toNanos();
-    while (true) {
-      try {
-        return admin
-            .listOffsets(Map.of(T, OffsetSpec.earliest()))
-            .partitionResult(T)
-            .get(60, TimeUnit.SECONDS)
-            .offset();
-      } catch (ExecutionException e) {
-        if (System.nanoTime() > end) {
-          throw e;
-        }
-        Thread.sleep(200);
-      }
-    }
+  private static long earliest(Admin admin) {
+    return offset(admin, OffsetSpec.earliest());
+  }
+
+  /// Asks until the partition has a leader that answers.
+  private static long offset(Admin admin, OffsetSpec spec) {
+    return Waits.awaitSlowly(MINUTE.multipliedBy(2))
+        .ignoreExceptionsInstanceOf(ExecutionException.class)
+        .until(
+            () -> admin.listOffsets(Map.of(T, spec)).partitionResult(T).get(60, TimeUnit.SECONDS),
+            Objects::nonNull)
+        .offset();
   }
 
   @Test
@@ -179,11 +173,7 @@ final class RetentionMultiJvmTest {
         awaitLessThan(cluster, node, MEBIBYTE);
       }
       // The last segment is smaller than that, and goes last.
-      long end = System.nanoTime() + MINUTE.toNanos();
-      while (earliest(admin) < 3_000) {
-        assertThat(System.nanoTime()).isLessThan(end);
-        Thread.sleep(200);
-      }
+      Waits.awaitSlowly(MINUTE).until(() -> earliest(admin), offset -> offset >= 3_000);
       produce(bootstrap, 1);
     }
   }
@@ -245,11 +235,7 @@ final class RetentionMultiJvmTest {
   }
 
   private static void awaitDeletedFiles(Path dataDir, int count) throws Exception {
-    long end = System.nanoTime() + MINUTE.toNanos();
-    while (deletedFiles(dataDir).size() != count) {
-      assertThat(System.nanoTime()).as("%s", deletedFiles(dataDir)).isLessThan(end);
-      Thread.sleep(100);
-    }
+    Waits.awaitSlowly(MINUTE).untilAsserted(() -> assertThat(deletedFiles(dataDir)).hasSize(count));
   }
 
   private static List<Path> deletedFiles(Path dataDir) throws IOException {
@@ -329,22 +315,8 @@ final class RetentionMultiJvmTest {
     }
   }
 
-  private static void awaitLeader(Admin admin) throws Exception {
-    long end = System.nanoTime() + MINUTE.toNanos();
-    while (true) {
-      try {
-        admin
-            .listOffsets(Map.of(T, OffsetSpec.latest()))
-            .partitionResult(T)
-            .get(60, TimeUnit.SECONDS);
-        return;
-      } catch (ExecutionException e) {
-        if (System.nanoTime() > end) {
-          throw e;
-        }
-        Thread.sleep(200);
-      }
-    }
+  private static void awaitLeader(Admin admin) {
+    var _ = offset(admin, OffsetSpec.latest());
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.floe.multijvm.cluster.StoredSegments;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.fault.SlowSyncs;
 import io.floe.storage.format.StoreLayout;
+import io.floe.testsupport.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -207,10 +208,10 @@ final class RewriteKill {
   }
 
   private void await(Condition condition) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + LIMIT.toNanos();
-    while (!condition.holds()) {
-      assertThat(deadline - System.nanoTime()).as("time left for step %s", step).isPositive();
-      Thread.sleep(30);
-    }
+    Waits.await()
+        .atMost(LIMIT)
+        .pollInterval(Duration.ofMillis(30))
+        .alias("step " + step)
+        .until(condition::holds);
   }
 }

@@ -18,6 +18,7 @@ import io.floe.multijvm.workload.BothWorkload;
 import io.floe.multijvm.workload.LogWorkload;
 import io.floe.multijvm.workload.TopicWorkload;
 import io.floe.multijvm.workload.Workload;
+import io.floe.testsupport.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -230,15 +231,10 @@ final class RollingUpgradeMultiJvmTest {
   /// No node is ever safe to stop, because the topic workload creates topics with one replica.
   private static void awaitHealthy(TestCluster cluster, int node)
       throws IOException, InterruptedException {
-    long end = System.nanoTime() + REPAIR_LIMIT.toNanos();
-    while (true) {
-      ClusterHealth health = Tool.retry(cluster, node, READY_LIMIT, log -> log.cluster().health());
-      if (health.isHealthy()) {
-        return;
-      }
-      assertThat(System.nanoTime() - end).as("%s", health).isNegative();
-      Thread.sleep(200);
-    }
+    Waits.awaitSlowly(REPAIR_LIMIT)
+        .until(
+            () -> Tool.retry(cluster, node, READY_LIMIT, log -> log.cluster().health()),
+            ClusterHealth::isHealthy);
   }
 
   /// Asks without the command's own look at the status, as if a node was rolled back after it.

@@ -13,6 +13,7 @@ import io.floe.client.Consumer;
 import io.floe.client.ConsumerSettings;
 import io.floe.client.Deserializer;
 import io.floe.client.Subscriptions;
+import io.floe.testsupport.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -225,10 +226,6 @@ final class SharedGroupMultiJvmTest {
   }
 
   private static void eventually(Condition condition) throws Exception {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    while (!condition.holds()) {
-      assertThat(System.nanoTime()).isLessThan(end);
-      Thread.sleep(10);
-    }
+    Waits.await().pollInterval(Duration.ofMillis(10)).until(condition::holds);
   }
 }

@@ -30,6 +30,11 @@ public final class Waits {
         .dontCatchUncaughtExceptions();
   }
 
+  /// As [#await()], but polls every 100 ms: for a condition that asks a process or reads files.
+  public static ConditionFactory awaitSlowly(Duration timeout) {
+    return await().atMost(timeout).pollInterval(Duration.ofMillis(100));
+  }
+
   public static void eventually(BooleanSupplier condition) {
     await().until(condition::getAsBoolean);
   }
