@@ -1,5 +1,6 @@
 package io.floe.cli;
 
+import static io.floe.testsupport.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
@@ -100,14 +100,6 @@ final class EmbeddedClusterTest {
         .map(TopicDescription.PartitionDescription::leader)
         .sorted()
         .toList();
-  }
-
-  private static void eventually(BooleanSupplier condition) throws InterruptedException {
-    long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("did not come true").isLessThan(deadlineNanos);
-      Thread.sleep(20);
-    }
   }
 
   private static <T> T get(CompletionStage<T> stage) throws Exception {

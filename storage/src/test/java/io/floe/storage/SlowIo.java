@@ -2,6 +2,7 @@ package io.floe.storage;
 
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.testsupport.Waits;
 import io.floe.testsupport.disk.ForwardingIo;
 import java.lang.foreign.MemorySegment;
 import java.util.Queue;
@@ -27,14 +28,8 @@ public final class SlowIo extends ForwardingIo {
   }
 
   /// Waits until something waits.
-  public void awaitHeld() throws InterruptedException {
-    long deadlineNanos = System.nanoTime() + 20_000_000_000L;
-    while (held.isEmpty()) {
-      if (System.nanoTime() > deadlineNanos) {
-        throw new IllegalStateException("nothing came");
-      }
-      Thread.sleep(1);
-    }
+  public void awaitHeld() {
+    Waits.await().alias("an operation is held").until(() -> !held.isEmpty());
   }
 
   private void pass(StorageFile file, Runnable operation) {

@@ -10,6 +10,7 @@ import io.floe.api.admin.ClusterView;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.MetadataState;
+import io.floe.testsupport.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,17 +97,7 @@ class MetadataQuorumTest {
   }
 
   private static <T> T eventually(Supplier<T> value, Predicate<T> isReached) {
-    long end = System.nanoTime() + MetadataRig.TIMEOUT.toNanos();
-    while (true) {
-      T now = value.get();
-      if (isReached.test(now)) {
-        return now;
-      }
-      if (System.nanoTime() > end) {
-        throw new AssertionError("still " + now);
-      }
-      LockSupport.parkNanos(20_000_000);
-    }
+    return Waits.await().pollInterval(Duration.ofMillis(20)).until(value::get, isReached);
   }
 
   private int leader() {

@@ -31,6 +31,7 @@ import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.log.DirectoryLock;
+import io.floe.testsupport.Waits;
 import io.floe.testsupport.disk.DirectoryContents;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -286,11 +287,12 @@ class FloeNodeTest {
       }
       assertThat(results.getLast().get()).isInstanceOf(AppendResult.Refused.class);
       assertThat(node.whenFailed().toCompletableFuture()).isNotDone();
-      long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-      while (!files(".log").isEmpty() || !files(".footer").isEmpty()) {
-        assertThat(System.nanoTime()).as("files left: " + files("")).isLessThan(deadlineNanos);
-        Thread.onSpinWait();
-      }
+      Waits.await()
+          .untilAsserted(
+              () ->
+                  assertThat(files(".log").isEmpty() && files(".footer").isEmpty())
+                      .as("files left: %s", files(""))
+                      .isTrue());
     }
     try (FloeNode node = start()) {
       assertThat(node.log().log().metadata().topicCount()).isZero();

@@ -23,6 +23,7 @@ import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.testsupport.Waits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -173,17 +174,7 @@ class ReplicatedNodesTest {
   }
 
   private static <T> T eventually(Supplier<@Nullable T> value) {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    while (true) {
-      T now = value.get();
-      if (now != null) {
-        return now;
-      }
-      if (System.nanoTime() > end) {
-        throw new AssertionError("never came");
-      }
-      LockSupport.parkNanos(20_000_000);
-    }
+    return Waits.await().pollInterval(Duration.ofMillis(20)).until(value::get, Objects::nonNull);
   }
 
   @Test

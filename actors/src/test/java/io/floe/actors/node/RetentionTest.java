@@ -7,6 +7,7 @@ import static io.floe.actors.node.TestNode.partition;
 import static io.floe.actors.node.TestNode.recordsOf;
 import static io.floe.actors.node.TestNode.submit;
 import static io.floe.actors.node.TestNode.topic;
+import static io.floe.testsupport.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -28,7 +29,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -38,14 +38,12 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a whole node lets go of, with its real store.
 class RetentionTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String LOOKS_OFTEN = "floe.retention.check-interval = 200 ms";
   private static final String HOUR = "3600000";
   private static final long TWO_HOURS = 7_200_000;
@@ -60,14 +58,6 @@ class RetentionTest {
     return DirectoryContents.files(dir).stream()
         .filter(file -> file.toString().matches(".*/segments/[^/]+/[^/]+\\.log"))
         .toList();
-  }
-
-  private static void eventually(BooleanSupplier isSo) {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    while (!isSo.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("patience").isLessThan(end);
-      LockSupport.parkNanos(20_000_000);
-    }
   }
 
   private boolean hasLogFiles(int most) {

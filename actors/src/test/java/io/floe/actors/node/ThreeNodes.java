@@ -26,6 +26,7 @@ import io.floe.storage.StoreSettings;
 import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.inspect.SegmentInspection;
 import io.floe.storage.inspect.SegmentInspection.Report;
+import io.floe.testsupport.Waits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -304,17 +305,10 @@ final class ThreeNodes implements AutoCloseable {
   }
 
   static <T> T eventually(Supplier<@Nullable T> value) {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    while (true) {
-      T now = value.get();
-      if (now != null) {
-        return now;
-      }
-      if (System.nanoTime() > end) {
-        throw new AssertionError("never came");
-      }
-      LockSupport.parkNanos(50_000_000);
-    }
+    return Waits.await()
+        .atMost(TIMEOUT)
+        .pollInterval(Duration.ofMillis(50))
+        .until(value::get, Objects::nonNull);
   }
 
   // ---- files

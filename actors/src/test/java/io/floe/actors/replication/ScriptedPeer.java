@@ -10,6 +10,7 @@ import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.StoreIncarnation;
+import io.floe.testsupport.Waits;
 import io.floe.transport.DataAddress;
 import io.floe.transport.Offer;
 import io.floe.transport.Received;
@@ -26,7 +27,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Two connected data planes: that of the node under test, and that of another node whose writer,
@@ -53,11 +53,9 @@ public final class ScriptedPeer implements AutoCloseable {
     tested.owner(fake(DataPlane.Owner.class, (method, arguments) -> null));
     tested.peer(OTHER.id(), peer.address());
     peer.peer(SELF.id(), tested.address());
-    long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
-    while (!tested.isConnected(OTHER.id()) || !peer.isConnected(SELF.id())) {
-      assertThat(deadlineNanos - System.nanoTime()).as("time left to connect").isPositive();
-      LockSupport.parkNanos(1_000_000);
-    }
+    Waits.await()
+        .alias("connected")
+        .until(() -> tested.isConnected(OTHER.id()) && peer.isConnected(SELF.id()));
   }
 
   private static DataPlane plane(NodeId node, Path dir) throws TransportException {

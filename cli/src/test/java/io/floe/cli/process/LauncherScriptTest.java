@@ -1,5 +1,6 @@
 package io.floe.cli.process;
 
+import static io.floe.testsupport.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -14,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -170,14 +170,6 @@ final class LauncherScriptTest {
   private List<String> noted(String name) throws IOException {
     Path notes = fakes.resolve(name);
     return Files.exists(notes) ? Files.readAllLines(notes) : List.of();
-  }
-
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("time is up").isLessThan(deadlineNanos);
-      Thread.sleep(5);
-    }
   }
 
   @Test
@@ -383,7 +375,7 @@ final class LauncherScriptTest {
     write("fakes/hold", "");
     Call call = start(Map.of("JAVA_HOME", jdk.toString()), "topic", "list");
 
-    await(() -> call.errorsSoFar().endsWith(" … [5/19] storage\n"));
+    eventually(() -> call.errorsSoFar().endsWith(" … [5/19] storage\n"));
     Files.delete(fakes.resolve("hold"));
 
     assertThat(call.result().err()).containsOnlyOnce("[5/19]").contains(" … done in ");
@@ -460,9 +452,9 @@ final class LauncherScriptTest {
     write("fakes/hold", "");
     Map<String, String> environment = Map.of("JAVA_HOME", jdk.toString());
     Call first = start(environment, "topic", "list");
-    await(() -> Files.exists(fakes.resolve("builds")));
+    eventually(() -> Files.exists(fakes.resolve("builds")));
     Call second = start(environment, "topic", "list");
-    await(() -> second.errorsSoFar().contains(waitingFor("topic", first)));
+    eventually(() -> second.errorsSoFar().contains(waitingFor("topic", first)));
     Files.delete(fakes.resolve("hold"));
 
     assertThat(first.result().exitCode()).isEqualTo(7);
@@ -480,11 +472,11 @@ final class LauncherScriptTest {
     write("fakes/hold", "");
     Map<String, String> environment = Map.of("JAVA_HOME", jdk.toString());
     Call test = start(environment, "dev", "test", "storage");
-    await(() -> Files.exists(fakes.resolve("builds")));
+    eventually(() -> Files.exists(fakes.resolve("builds")));
     Call build = start(environment, "topic", "list");
     Call format = start(environment, "dev", "format");
-    await(() -> build.errorsSoFar().contains(waitingFor("dev test", test)));
-    await(() -> format.errorsSoFar().contains(waitingFor("dev test", test)));
+    eventually(() -> build.errorsSoFar().contains(waitingFor("dev test", test)));
+    eventually(() -> format.errorsSoFar().contains(waitingFor("dev test", test)));
     assertThat(builds()).isEqualTo(1);
     Files.delete(fakes.resolve("hold"));
 

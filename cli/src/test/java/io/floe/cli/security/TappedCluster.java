@@ -19,18 +19,18 @@ import io.floe.model.batch.RecordCursor;
 import io.floe.server.Server;
 import io.floe.server.ServerSettings;
 import io.floe.testcluster.InProcessCluster;
+import io.floe.testsupport.Waits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -89,13 +89,7 @@ final class TappedCluster extends InProcessCluster {
   }
 
   static void await(String what, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(120);
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new AssertionError("timed out waiting for " + what);
-      }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-    }
+    Waits.await().alias(what).atMost(Duration.ofMinutes(2)).until(condition::getAsBoolean);
   }
 
   /// Has a replica on every node, and a leader on each.

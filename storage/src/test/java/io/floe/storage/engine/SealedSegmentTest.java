@@ -21,6 +21,7 @@ import io.floe.storage.format.SparseIndex;
 import io.floe.storage.format.StoreLayout;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.testsupport.Waits;
 import io.floe.testsupport.disk.ForwardingIo;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -395,11 +396,7 @@ class SealedSegmentTest {
       store.delete(new SegmentId(77)).toCompletableFuture().join();
       Path pool = directory.resolve("pool");
       assertThat(renamed).map(Path::getParent).containsOnlyOnce(pool);
-      long end = System.nanoTime() + 30_000_000_000L;
-      while (pool.toFile().list().length > 0) {
-        assertThat(System.nanoTime()).isLessThan(end);
-        Thread.sleep(50);
-      }
+      Waits.eventually(() -> pool.toFile().list().length == 0);
       assertThat(System.nanoTime() - start)
           .as("waits to be used again")
           .isGreaterThan(poolIdleNanos);

@@ -24,6 +24,7 @@ import io.floe.storage.TestLogging;
 import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.format.StoreMarks;
 import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.testsupport.Waits;
 import java.io.ByteArrayOutputStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -254,11 +255,7 @@ class ResumedSegmentTest {
       TestLog log = TestLog.resume(store, TestLog.spec(1));
       assertThat(log.appendRecovery(1, batches[3])).isTrue();
       log.awaitDurable();
-      long deadlineNanos = System.nanoTime() + 10_000_000_000L;
-      while (!marks().isEmpty()) {
-        assertThat(System.nanoTime()).as("mark goes").isLessThan(deadlineNanos);
-        Thread.sleep(5);
-      }
+      Waits.await().alias("the mark is removed").until(() -> marks().isEmpty());
       assertThat(read(store, 100, 104)).isEqualTo(bytes(List.of(batches)));
     }
     try (SegmentStore store = open()) {

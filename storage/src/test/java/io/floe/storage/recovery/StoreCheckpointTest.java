@@ -23,6 +23,7 @@ import io.floe.storage.format.StoreLayout;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.testsupport.Waits;
 import io.floe.testsupport.disk.ForwardingIo;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -148,12 +149,10 @@ class StoreCheckpointTest {
     try (SegmentStore store = open(path)) {
       TestLog log = TestLog.open(store, TestLog.spec(1));
       append(log, 0, BATCHES);
-      long deadlineNanos = System.nanoTime() + 20_000_000_000L;
-      while (!Files.exists(path.resolve("checkpoint"))
-          || Files.exists(path.resolve("checkpoint.tmp"))) {
-        assertThat(System.nanoTime()).isLessThan(deadlineNanos);
-        Thread.sleep(5);
-      }
+      Waits.eventually(
+          () ->
+              Files.exists(path.resolve("checkpoint"))
+                  && !Files.exists(path.resolve("checkpoint.tmp")));
       copy(path, killed);
     }
     try (SegmentStore store = open(killed)) {

@@ -29,6 +29,7 @@ import io.floe.storage.read.StoredSegment;
 import io.floe.storage.read.TailCache;
 import io.floe.storage.write.Disk;
 import io.floe.storage.write.StoreThread;
+import io.floe.testsupport.Waits;
 import io.floe.testsupport.disk.Fault;
 import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.ForwardingIo;
@@ -341,13 +342,11 @@ class ScrubTest {
       var _ = store.verify(ID, 1L << 30);
       isRead.join();
       closed = CompletableFuture.runAsync(store::close);
-      long deadlineNanos = System.nanoTime() + SOON.toNanos();
-      while (!store.delete(new SegmentId(99)).toCompletableFuture().isCompletedExceptionally()) {
-        assertThat(System.nanoTime())
-            .as("background work is told to end")
-            .isLessThan(deadlineNanos);
-        Thread.sleep(10);
-      }
+      Waits.await()
+          .alias("background work is told to end")
+          .until(
+              () ->
+                  store.delete(new SegmentId(99)).toCompletableFuture().isCompletedExceptionally());
     } finally {
       goOn.complete(null);
     }

@@ -16,6 +16,7 @@ import io.floe.storage.TestLog;
 import io.floe.storage.TestLogging;
 import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.testsupport.Waits;
 import io.floe.testsupport.disk.ForwardingIo;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -138,11 +139,7 @@ class OpenSegmentTest {
   }
 
   private static void awaitState(TestLog log, TailLifecycle.State state) throws Exception {
-    long deadlineNanos = System.nanoTime() + 20_000_000_000L;
-    while (((SegmentTail) log.segment()).lifecycle().state() != state) {
-      assertThat(System.nanoTime()).as("time is up").isLessThan(deadlineNanos);
-      Thread.sleep(5);
-    }
+    Waits.await().until(() -> ((SegmentTail) log.segment()).lifecycle().state(), state::equals);
   }
 
   @Test

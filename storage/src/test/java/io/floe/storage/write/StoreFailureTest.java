@@ -183,15 +183,8 @@ class StoreFailureTest {
       assertThat(store.shortage()).contains("no space left");
       log.awaitDurable();
       io.limitSpace(1L << 40);
-      long deadlineNanos = System.nanoTime() + 10_000_000_000L;
-      while (log.reserve(3_000) == OpenSegment.Space.NO_SPACE) {
-        assertThat(System.nanoTime()).isLessThan(deadlineNanos);
-        Thread.sleep(20);
-      }
-      while (store.shortage() != null) {
-        assertThat(System.nanoTime()).isLessThan(deadlineNanos);
-        Thread.sleep(20);
-      }
+      Waits.await().until(() -> log.reserve(3_000) != OpenSegment.Space.NO_SPACE);
+      Waits.eventually(() -> store.shortage() == null);
       log.append(TestLog.batch(2_000, 77, 1));
       log.awaitDurable();
       assertThat(log.reported()).isEqualTo(100 + 1 + appended + 1);

@@ -22,6 +22,7 @@ import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.format.StoreMarks;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.testsupport.Waits;
 import io.floe.testsupport.disk.Fault;
 import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.ForwardingIo;
@@ -33,6 +34,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -125,11 +127,9 @@ class SyncedLaterTest {
       }
       int before = syncs.get();
       assertThat(before).as("syncs for 20 batches").isLessThan(10);
-      long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-      while (io.unsyncedWrites() > 0 && System.nanoTime() < untilNanos) {
-        Thread.sleep(20);
-      }
-      assertThat(io.unsyncedWrites()).isZero();
+      Waits.await()
+          .atMost(Duration.ofSeconds(10))
+          .untilAsserted(() -> assertThat(io.unsyncedWrites()).isZero());
     }
   }
 
@@ -164,12 +164,9 @@ class SyncedLaterTest {
           transfer ->
               transfer.kind() == Transfer.Kind.SYNC ? OptionalInt.of(-5) : OptionalInt.empty());
       appendOne(log);
-      long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-      while (log.segment().reserve(100) != OpenSegment.Space.FAILED
-          && System.nanoTime() < untilNanos) {
-        Thread.sleep(20);
-      }
-      assertThat(log.segment().reserve(100)).isEqualTo(OpenSegment.Space.FAILED);
+      Waits.await()
+          .untilAsserted(
+              () -> assertThat(log.segment().reserve(100)).isEqualTo(OpenSegment.Space.FAILED));
     }
     // The kernel may have dropped what the sync was for, though the machine still runs.
     FaultyIo again = faulty();

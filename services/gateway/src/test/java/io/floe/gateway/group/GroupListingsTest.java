@@ -1,5 +1,6 @@
 package io.floe.gateway.group;
 
+import static io.floe.testsupport.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.Caller;
@@ -11,8 +12,6 @@ import io.floe.model.metadata.TopicNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,7 +32,7 @@ class GroupListingsTest {
     NodeGroupAdmin admin = (NodeGroupAdmin) log.groups().admin();
     listings = admin.listings();
     groups.ensureTopic().join();
-    await(() -> listings.measure(BUDGET).listing().offsetsPartitions().size() == 2);
+    eventually(() -> listings.measure(BUDGET).listing().offsetsPartitions().size() == 2);
     for (String id : List.of("a", "b")) {
       List<OffsetReset> reset = List.of(new OffsetReset("t", null, new OffsetReset.Earliest()));
       admin.resetOffsets(Caller.NODE, id, reset, false).toCompletableFuture().join();
@@ -65,14 +64,6 @@ class GroupListingsTest {
     // The coordinator looks again at the next change of the metadata.
     log.create("other", 1, Map.of());
 
-    await(() -> snapshot.listing().groups().isEmpty());
-  }
-
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - deadline).as("nanoseconds past the deadline").isNegative();
-      Thread.sleep(10);
-    }
+    eventually(() -> snapshot.listing().groups().isEmpty());
   }
 }

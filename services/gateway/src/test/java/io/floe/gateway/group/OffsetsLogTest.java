@@ -1,5 +1,6 @@
 package io.floe.gateway.group;
 
+import static io.floe.testsupport.Waits.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,7 +27,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
@@ -162,14 +162,6 @@ final class OffsetsLogTest {
     return offsets.append(NAME, VerificationGuard.SENTINEL, commits(groupsAndOffsets), (short) 0);
   }
 
-  private static void until(BooleanSupplier condition) throws InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("waited too long").isLessThan(deadline);
-      Thread.sleep(5);
-    }
-  }
-
   private OffsetsLog active(long checkpointBytes) throws Exception {
     OffsetsLog offsets = offsets(checkpointBytes);
     load(offsets, new Replayed());
@@ -181,7 +173,7 @@ final class OffsetsLogTest {
   @ValueSource(booleans = {false, true})
   void aLoadThatWaitsForAPeerHoldsNoLoaderThread(boolean skipsCheckpointLookup) throws Exception {
     append(active(1 << 20), "a=1", "b=2");
-    until(() -> partition.highWatermark() == 2);
+    eventually(() -> partition.highWatermark() == 2);
     CompletableFuture<Boolean> peer = partition.waitForPeer();
     ExecutorService loader = Executors.newSingleThreadExecutor();
     try {
@@ -198,7 +190,7 @@ final class OffsetsLogTest {
       offsets.elect(0, election());
       Replayed replayed = new Replayed();
       var load = offsets.load(NAME, replayed);
-      until(() -> peer.getNumberOfDependents() == 1);
+      eventually(() -> peer.getNumberOfDependents() == 1);
       assertThat(loader.submit(load::isDone).get(60, TimeUnit.SECONDS)).isFalse();
       peer.complete(true);
       assertThat(load.get(60, TimeUnit.SECONDS).numRecords()).isEqualTo(2);
@@ -221,7 +213,7 @@ final class OffsetsLogTest {
         MemoryRecords.withRecords(
             Compression.NONE, new SimpleRecord(Checkpoint.MARKER_TIME, key, value));
     var _ = writer.append(NAME, VerificationGuard.SENTINEL, marker, (short) 0);
-    until(() -> partition.highWatermark() == 2);
+    eventually(() -> partition.highWatermark() == 2);
 
     OffsetsLog offsets =
         new OffsetsLog(
@@ -248,12 +240,12 @@ final class OffsetsLogTest {
     OffsetsLog offsets = active(1 << 20);
     append(offsets, "a=1", "b=1");
     append(offsets, "b=2");
-    until(() -> committed.size() == 2);
+    eventually(() -> committed.size() == 2);
     partition.damageBelow(2);
     assertThatThrownBy(() -> load(offsets(1 << 20), new Replayed()))
         .hasMessageContaining("offsets before 2 are damaged")
         .hasMessageContaining("floe.groups.skip-damage = true");
-    until(() -> troubles.size() == 1);
+    eventually(() -> troubles.size() == 1);
     OffsetsLog skipping =
         new OffsetsLog(
             log,
@@ -278,7 +270,7 @@ final class OffsetsLogTest {
     assertThat(troubles).hasSize(1);
 
     append(skipping, "c=1");
-    until(() -> partition.logStartOffset() > 0);
+    eventually(() -> partition.logStartOffset() > 0);
     Replayed next = new Replayed();
     load(offsets(1 << 20), next);
     assertThat(next.records).as("without a word of the operator").containsExactly("b=2", "c=1");
@@ -300,16 +292,16 @@ final class OffsetsLogTest {
             (as, why) -> troubles.add(why));
     offsets.elect(0, election());
     var former = offsets.load(NAME, new Replayed());
-    until(() -> loads.size() == 1);
+    eventually(() -> loads.size() == 1);
     var newest = offsets.load(NAME, new Replayed());
-    until(() -> loads.size() == 2);
+    eventually(() -> loads.size() == 2);
     loads.get(1).run();
     assertThat(newest).isDone();
     offsets.registerListener(NAME, (name, offset) -> committed.add(offset));
     loads.get(0).run();
     assertThat(former).isNotDone();
     append(offsets, "a=1");
-    until(() -> committed.contains(1L));
+    eventually(() -> committed.contains(1L));
     assertThat(troubles).isEmpty();
   }
 
@@ -325,13 +317,13 @@ final class OffsetsLogTest {
     append(offsets, "a=1");
     assertThat(partition.logEndOffset()).isEqualTo(many.length + 1);
     append(offsets, "b=1");
-    until(() -> partition.highWatermark() > many.length + 2);
+    eventually(() -> partition.highWatermark() > many.length + 2);
   }
 
   @Test
   void loadsAcrossTheGapOfAForcedSeal() throws Exception {
     append(active(1 << 20), "a=1", "b=2");
-    until(() -> partition.highWatermark() == 2);
+    eventually(() -> partition.highWatermark() == 2);
     partition.endAt(1_000);
     Replayed atTheGap = new Replayed();
     OffsetsLog offsets = offsets(1 << 20);
@@ -339,7 +331,7 @@ final class OffsetsLogTest {
     assertThat(atTheGap.records).containsExactly("a=1", "b=2");
     assertThat(atTheGap.committed).isEqualTo(1_000);
     append(offsets, "a=3");
-    until(() -> partition.highWatermark() == 1_001);
+    eventually(() -> partition.highWatermark() == 1_001);
     Replayed behindIt = new Replayed();
     load(offsets(1 << 20), behindIt);
     assertThat(behindIt.records).containsExactly("a=1", "b=2", "a=3");
@@ -353,7 +345,7 @@ final class OffsetsLogTest {
     assertThat(append(offsets, "c=3")).isEqualTo(3);
     assertThat(committed).isEmpty();
     partition.commitHeld();
-    until(() -> committed.size() == 2);
+    eventually(() -> committed.size() == 2);
     assertThat(committed).containsExactly(2L, 3L);
   }
 
@@ -362,7 +354,7 @@ final class OffsetsLogTest {
     OffsetsLog offsets = active(1 << 20);
     append(offsets, "a=1", "b=2");
     append(offsets, "a=7", "b=none");
-    until(() -> committed.size() == 2);
+    eventually(() -> committed.size() == 2);
     Replayed replayed = new Replayed();
     CoordinatorLoader.LoadSummary summary = load(offsets(1 << 20), replayed);
     assertThat(replayed.records).containsExactly("a=1", "b=2", "a=7", "b=none");
@@ -387,7 +379,7 @@ final class OffsetsLogTest {
       memory.put(i, (byte) 0x55);
     }
     partition.commitHeld();
-    until(() -> committed.size() == 501 || !troubles.isEmpty());
+    eventually(() -> committed.size() == 501 || !troubles.isEmpty());
     assertThat(troubles).isEmpty();
     Replayed replayed = new Replayed();
     load(offsets(1 << 20), replayed);
@@ -427,11 +419,11 @@ final class OffsetsLogTest {
   void writesNothingBehindARefusedBatchAndTellsNothingMore() throws Exception {
     OffsetsLog offsets = active(1 << 20);
     append(offsets, "a=1");
-    until(() -> committed.size() == 1);
+    eventually(() -> committed.size() == 1);
     partition.refuse(AppendResult.Reason.NO_SPACE);
     append(offsets, "a=2");
     partition.refuse(null);
-    until(() -> !troubles.isEmpty());
+    eventually(() -> !troubles.isEmpty());
     assertThatThrownBy(() -> append(offsets, "a=3"))
         .isInstanceOf(NotLeaderOrFollowerException.class);
     assertThat(committed).containsExactly(1L);
@@ -446,7 +438,7 @@ final class OffsetsLogTest {
     for (int i = 0; i < 30; i++) {
       append(offsets, "a=" + i, "b=" + i);
     }
-    until(() -> committed.size() == 30);
+    eventually(() -> committed.size() == 30);
     long producerId = BatchHeader.producerId(partition.stored().get(0), 0);
     assertThat(producerId).isNotEqualTo(BatchHeader.NO_PRODUCER_ID);
     int next = 0;
@@ -466,9 +458,9 @@ final class OffsetsLogTest {
     OffsetsLog offsets = active(1 << 20);
     OffsetsLog other = active(1 << 20);
     append(other, "x=1");
-    until(() -> committed.size() == 1);
+    eventually(() -> committed.size() == 1);
     append(offsets, "a=1");
-    until(() -> !troubles.isEmpty());
+    eventually(() -> !troubles.isEmpty());
     assertThat(troubles.get(0)).contains("written at 1 and not at 0");
   }
 
@@ -480,7 +472,7 @@ final class OffsetsLogTest {
     CoordinatorLeadership ended = Objects.requireNonNull(offsets.resign(0));
     assertThat(ended.isSettled()).isFalse();
     partition.commitHeld();
-    until(ended::isSettled);
+    eventually(ended::isSettled);
     assertThat(committed).isEmpty();
     assertThatThrownBy(() -> append(offsets, "a=2"))
         .isInstanceOf(NotLeaderOrFollowerException.class);
@@ -498,7 +490,7 @@ final class OffsetsLogTest {
   void aLoadFromBeforeAnotherElectionDisturbsNothing() throws Exception {
     OffsetsLog offsets = active(1 << 20);
     append(offsets, "a=1");
-    until(() -> committed.size() == 1);
+    eventually(() -> committed.size() == 1);
     CompletableFuture<Boolean> second = new CompletableFuture<>();
     Replayed duringFirst =
         new Replayed() {
@@ -511,7 +503,7 @@ final class OffsetsLogTest {
         };
     var first = offsets.load(NAME, duringFirst);
     // The second load runs inside or behind the first one, on the log's thread.
-    until(second::isDone);
+    eventually(second::isDone);
     var _ = log.nextProducerId(Caller.NODE).toCompletableFuture().get(60, TimeUnit.SECONDS);
     assertThat(first).as("the runtime waits for the second").isNotDone();
     assertThat(troubles).isEmpty();
@@ -544,7 +536,7 @@ final class OffsetsLogTest {
     }
     append(offsets, "gone=1");
     append(offsets, "gone=none");
-    until(() -> committed.size() == 2_002);
+    eventually(() -> committed.size() == 2_002);
     Replayed replayed = new Replayed();
     CoordinatorLoader.LoadSummary summary = load(offsets(2_000), replayed);
     assertThat(partition.logEndOffset()).isGreaterThan(2_002);
@@ -566,9 +558,10 @@ final class OffsetsLogTest {
     for (int i = 0; i < 2_000; i++) {
       append(offsets, "group-" + i % 10 + "=" + i);
     }
-    until(() -> committed.size() == 2_001);
+    eventually(() -> committed.size() == 2_001);
     // The trim follows the checkpoint's commit.
-    until(() -> partition.logStartOffset() == Checkpoint.startOf(partition, Runnable::run).join());
+    eventually(
+        () -> partition.logStartOffset() == Checkpoint.startOf(partition, Runnable::run).join());
     assertThat(partition.logStartOffset()).isGreaterThan(1_500);
     Replayed replayed = new Replayed();
     load(offsets(2_000), replayed);
@@ -612,7 +605,7 @@ final class OffsetsLogTest {
       end = append(offsets, "a=" + i);
     }
     assertThat(end).isEqualTo(100);
-    until(() -> committed.size() == 100);
+    eventually(() -> committed.size() == 100);
     assertThat(committed.get(99)).isEqualTo(100);
     assertThat(partition.logEndOffset()).isGreaterThan(110);
     assertThat(troubles).isEmpty();
@@ -622,7 +615,7 @@ final class OffsetsLogTest {
   void aCheckpointWithoutItsMarkerChangesNothing() throws Exception {
     OffsetsLog offsets = active(1 << 20);
     append(offsets, "a=1", "b=2", "a=3");
-    until(() -> committed.size() == 1);
+    eventually(() -> committed.size() == 1);
     LatestValues latest = new LatestValues();
     latest.put("k".getBytes(UTF_8), "v".getBytes(UTF_8));
     List<MemoryRecords> batches = Checkpoint.batches(latest, 3, 1_000);
@@ -637,6 +630,6 @@ final class OffsetsLogTest {
     ByteBuffer bytes = ByteBuffer.allocate(records.sizeInBytes()).put(records.buffer().duplicate());
     bytes.flip();
     partition.append(bytes, BatchInfo.of(bytes, 0), results::add);
-    until(() -> !results.isEmpty());
+    eventually(() -> !results.isEmpty());
   }
 }

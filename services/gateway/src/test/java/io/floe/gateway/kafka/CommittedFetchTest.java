@@ -1,6 +1,6 @@
 package io.floe.gateway.kafka;
 
-import static io.floe.gateway.kafka.ProduceRequestsTest.await;
+import static io.floe.testsupport.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.gateway.GatewayFixture;
@@ -100,7 +100,7 @@ final class CommittedFetchTest {
     int stableBytes = partition.stored().getFirst().limit();
     client.send(
         ApiKeys.FETCH, VERSION, committed(0).setMaxWaitMs(3_600_000).setMinBytes(stableBytes + 1));
-    await(() -> partition.openWaits() == 1);
+    eventually(() -> partition.openWaits() == 1);
 
     partition.endTransactions(new AbortedTransaction(4, 2, 9), new AbortedTransaction(5, 1, 8));
 

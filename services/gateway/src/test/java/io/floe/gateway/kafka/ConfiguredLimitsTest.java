@@ -1,7 +1,7 @@
 package io.floe.gateway.kafka;
 
-import static io.floe.gateway.kafka.ProduceRequestsTest.await;
 import static io.floe.gateway.kafka.RawClient.batch;
+import static io.floe.testsupport.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.gateway.GatewayFixture;
@@ -59,7 +59,7 @@ final class ConfiguredLimitsTest {
         client.send(ApiKeys.PRODUCE, 13, Requests.produce("t", id, -1, batch("x".repeat(10_000))));
       }
       // The third one passes the bound, and no more come.
-      await(() -> fixture.log.memory("t", 0).heldCommits() == 3);
+      eventually(() -> fixture.log.memory("t", 0).heldCommits() == 3);
       Thread.sleep(200);
       assertThat(fixture.log.memory("t", 0).heldCommits()).isEqualTo(3);
       fixture.log.memory("t", 0).commitHeld();
@@ -142,7 +142,7 @@ final class ConfiguredLimitsTest {
       for (int i = 0; i < 10; i++) {
         slow.send(ApiKeys.FETCH, 17, Requests.fetch("t", id, 0).setMaxBytes(16 << 20));
       }
-      await(() -> fixture.log.openSlices() == 1);
+      eventually(() -> fixture.log.openSlices() == 1);
       Thread.sleep(300);
       assertThat(fixture.log.openSlices()).isEqualTo(1);
     }
@@ -163,19 +163,19 @@ final class ConfiguredLimitsTest {
         ByteBuffer bytes = batch("x".repeat(900_000)).buffer();
         partition.append(bytes, BatchInfo.of(bytes, 0), _ -> {});
       }
-      await(() -> partition.highWatermark() == 24);
+      eventually(() -> partition.highWatermark() == 24);
       // More than the buffers of two sockets take.
       FetchRequestData all = Requests.fetch("t", id, 0).setMaxBytes(Integer.MAX_VALUE);
       all.topics().get(0).partitions().get(0).setPartitionMaxBytes(Integer.MAX_VALUE);
       slow.send(ApiKeys.FETCH, 17, all);
-      await(() -> fixture.log.openSlices() == 1);
+      eventually(() -> fixture.log.openSlices() == 1);
       Thread.sleep(1_200);
       assertThat(fixture.gateway.connections()).as("it disturbs nobody").isEqualTo(2);
       FetchResponseData served =
           client.call(ApiKeys.FETCH, 17, Requests.fetch("t", id, 7).setMaxBytes(1 << 20));
       assertThat(only(served).records().sizeInBytes()).isGreaterThan(900_000);
-      await(() -> fixture.gateway.connections() == 1);
-      await(() -> fixture.log.openSlices() == 0);
+      eventually(() -> fixture.gateway.connections() == 1);
+      eventually(() -> fixture.log.openSlices() == 0);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.floe.gateway.kafka;
 
+import static io.floe.testsupport.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.admin.AdminResult;
@@ -99,7 +100,7 @@ final class FailingRequestsTest {
     client.send(ApiKeys.FETCH, 12, Requests.fetch("t", Uuid.ZERO_UUID, 0).setMaxWaitMs(60_000));
     client.send(ApiKeys.PRODUCE, 9, Requests.produce("t", Uuid.ZERO_UUID, 0, RawClient.batch("a")));
     assertThat(client.receive().errorCounts()).containsOnlyKeys(Errors.UNKNOWN_SERVER_ERROR);
-    ProduceRequestsTest.await(() -> fixture.log.openWaits() == 0);
+    eventually(() -> fixture.log.openWaits() == 0);
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.floe.gateway.kafka;
 
-import static io.floe.gateway.kafka.ProduceRequestsTest.await;
 import static io.floe.gateway.kafka.RawClient.batch;
+import static io.floe.testsupport.Waits.eventually;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -152,14 +152,14 @@ final class FetchRequestsTest {
     assertThat(offsets(data)).containsExactly(0L);
     assertThat(((MemoryRecords) data.records()).records().iterator().next().valueSize())
         .isEqualTo(300_000);
-    await(() -> fixture.log.openSlices() == 0);
+    eventually(() -> fixture.log.openSlices() == 0);
   }
 
   @Test
   void showsOnlyWhatIsCommitted() throws Exception {
     partition.holdCommits();
     client.send(ApiKeys.PRODUCE, 13, Requests.produce("t", id, 0, -1, batch("a", "b")));
-    await(() -> partition.logEndOffset() == 2);
+    eventually(() -> partition.logEndOffset() == 2);
     try (RawClient reader = new RawClient(fixture.port())) {
       for (long offset = 0; offset <= 2; offset++) {
         // Above the high watermark and up to the log end: empty, not out of range.
@@ -279,7 +279,7 @@ final class FetchRequestsTest {
         .setPartitions(List.of(Requests.fetchPartition(0, 0), Requests.fetchPartition(2, 0)));
     int session = fetch(begin).sessionId();
     client.send(ApiKeys.FETCH, VERSION, goingOn(session, 1).setMaxWaitMs(25_000));
-    await(() -> fixture.log.openWaits() == 2);
+    eventually(() -> fixture.log.openWaits() == 2);
     try (RawClient producer = new RawClient(fixture.port())) {
       producer.call(ApiKeys.PRODUCE, 13, Requests.produce("t", id, 2, -1, batch("a")));
     }
@@ -331,18 +331,18 @@ final class FetchRequestsTest {
   @Test
   void waitsForDataAndIsWokenByIt() throws Exception {
     sendWaiting(1, 25_000);
-    await(() -> partition.openWaits() == 1);
+    eventually(() -> partition.openWaits() == 1);
     try (RawClient producer = new RawClient(fixture.port())) {
       producer.call(ApiKeys.PRODUCE, 13, Requests.produce("t", id, 0, -1, batch("a")));
     }
     assertThat(offsets(receiveFetched())).containsExactly(0L);
-    await(() -> fixture.log.openWaits() == 0);
+    eventually(() -> fixture.log.openWaits() == 0);
   }
 
   @Test
   void waitsForMinBytes() throws Exception {
     sendWaiting(200, 25_000);
-    await(() -> partition.openWaits() == 1);
+    eventually(() -> partition.openWaits() == 1);
     try (RawClient producer = new RawClient(fixture.port())) {
       producer.call(ApiKeys.PRODUCE, 13, Requests.produce("t", id, 0, -1, batch("a")));
       assertThat(client.hasBytesWithin(200)).as("one batch of 70 bytes is not enough").isFalse();
@@ -359,7 +359,7 @@ final class FetchRequestsTest {
     assertThat(receiveFetched().records().sizeInBytes()).isZero();
     assertThat(Duration.ofNanos(System.nanoTime() - begin))
         .isGreaterThanOrEqualTo(Duration.ofMillis(maxWaitMillis));
-    await(() -> fixture.log.openWaits() == 0);
+    eventually(() -> fixture.log.openWaits() == 0);
   }
 
   @Test
@@ -385,7 +385,7 @@ final class FetchRequestsTest {
     FetchRequestData request = Requests.fetch("t", id, 0).setMaxWaitMs(25_000);
     request.topics().get(0).partitions().get(0).setCurrentLeaderEpoch(partition.epoch());
     client.send(ApiKeys.FETCH, VERSION, request);
-    await(() -> partition.openWaits() == 1);
+    eventually(() -> partition.openWaits() == 1);
     partition.newEpoch(partition.epoch() + 5);
     assertError(receiveFetched(), Errors.FENCED_LEADER_EPOCH);
   }
@@ -397,7 +397,7 @@ final class FetchRequestsTest {
     assertThat(partition.highWatermark()).isEqualTo(1);
     client.send(
         ApiKeys.FETCH, VERSION, Requests.fetch("t", id, 0).setMinBytes(1).setMaxWaitMs(25_000));
-    await(() -> partition.openWaits() == 1);
+    eventually(() -> partition.openWaits() == 1);
     partition.durableHere(1);
     assertThat(offsets(receiveFetched())).containsExactly(0L);
   }
@@ -433,16 +433,16 @@ final class FetchRequestsTest {
     partition.endAt(1_000);
     partition.tellLogEnd(1);
     client.send(ApiKeys.FETCH, VERSION, Requests.fetch("t", id, 1_000).setMaxWaitMs(25_000));
-    await(() -> partition.openWaits() == 1);
+    eventually(() -> partition.openWaits() == 1);
   }
 
   @Test
   void letsGoOfItsWaitsWhenTheClientIsGone() throws Exception {
     sendWaiting(1, 25_000);
-    await(() -> partition.openWaits() == 1);
+    eventually(() -> partition.openWaits() == 1);
     client.close();
-    await(() -> partition.openWaits() == 0);
-    await(() -> fixture.gateway.connections() == 0);
+    eventually(() -> partition.openWaits() == 0);
+    eventually(() -> fixture.gateway.connections() == 0);
   }
 
   @Test
@@ -450,7 +450,7 @@ final class FetchRequestsTest {
     stop();
     start("shutdown-timeout = 30s");
     sendWaiting(1, 25_000);
-    await(() -> partition.openWaits() == 1);
+    eventually(() -> partition.openWaits() == 1);
     long begin = System.nanoTime();
     fixture.gateway.close();
     assertThat(receiveFetched().errorCode()).isZero();
@@ -475,7 +475,7 @@ final class FetchRequestsTest {
           reader.send(ApiKeys.FETCH, VERSION, Requests.fetch("t", id, 0).setMaxBytes(4 << 20));
         }
       }
-      await(() -> fixture.log.openSlices() > 0);
+      eventually(() -> fixture.log.openSlices() > 0);
       Thread.sleep(500);
       // 1 MiB may be pinned, passed by one answer: of 48 slices of 800 kB to 3.2 MB hardly any.
       assertThat(fixture.log.openSlices()).isBetween(1, 12);
@@ -484,7 +484,7 @@ final class FetchRequestsTest {
         reader.close();
       }
     }
-    await(() -> fixture.log.openSlices() == 0);
+    eventually(() -> fixture.log.openSlices() == 0);
     // And whoever reads is served again.
     assertThat(offsets(fetchFrom(7))).containsExactly(7L);
   }

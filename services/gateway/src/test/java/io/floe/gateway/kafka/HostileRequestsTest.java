@@ -1,5 +1,6 @@
 package io.floe.gateway.kafka;
 
+import static io.floe.testsupport.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.limits.Limit;
@@ -276,9 +277,9 @@ final class HostileRequestsTest {
         hostile.sendFrame(frame);
       }
     }
-    ProduceRequestsTest.await(() -> fixture.gateway.connections() <= 1);
-    ProduceRequestsTest.await(() -> fixture.gateway.requestMemoryUsed() == 0);
-    ProduceRequestsTest.await(() -> fixture.log.openSlices() == 0);
+    eventually(() -> fixture.gateway.connections() <= 1);
+    eventually(() -> fixture.gateway.requestMemoryUsed() == 0);
+    eventually(() -> fixture.log.openSlices() == 0);
   }
 
   private @Nullable ApiMessage sample(ApiKeys api) {

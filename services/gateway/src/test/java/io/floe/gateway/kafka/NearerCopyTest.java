@@ -1,6 +1,7 @@
 package io.floe.gateway.kafka;
 
 import static io.floe.gateway.kafka.RawClient.batch;
+import static io.floe.testsupport.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.gateway.GatewayFixture;
@@ -132,7 +133,7 @@ final class NearerCopyTest {
   void aCopyShowsNothingBeyondWhatItKnowsCommitted() throws Exception {
     partition.holdCommits();
     client.send(ApiKeys.PRODUCE, 13, Requests.produce("t", id, -1, batch("d")));
-    ProduceRequestsTest.await(() -> partition.logEndOffset() == 4);
+    eventually(() -> partition.logEndOffset() == 4);
     becomeCopy(Duration.ZERO);
     try (RawClient reader = new RawClient(fixture.port())) {
       FetchResponseData data =

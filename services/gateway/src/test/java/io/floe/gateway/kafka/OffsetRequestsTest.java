@@ -2,6 +2,7 @@ package io.floe.gateway.kafka;
 
 import static io.floe.gateway.kafka.RawClient.batch;
 import static io.floe.gateway.kafka.RawClient.batchAt;
+import static io.floe.testsupport.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.gateway.GatewayFixture;
@@ -75,7 +76,7 @@ final class OffsetRequestsTest {
     produce(batch("a"));
     partition.holdCommits();
     client.send(ApiKeys.PRODUCE, 13, Requests.produce("t", id, -1, batch("b")));
-    ProduceRequestsTest.await(() -> partition.logEndOffset() == 2);
+    eventually(() -> partition.logEndOffset() == 2);
     try (RawClient reader = new RawClient(fixture.port())) {
       for (byte isolation = 0; isolation <= 1; isolation++) {
         ListOffsetsResponseData answer =

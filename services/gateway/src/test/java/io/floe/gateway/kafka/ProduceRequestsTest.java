@@ -1,6 +1,7 @@
 package io.floe.gateway.kafka;
 
 import static io.floe.gateway.kafka.RawClient.batch;
+import static io.floe.testsupport.Waits.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -67,14 +67,6 @@ final class ProduceRequestsTest {
   private static void assertError(PartitionProduceResponse response, Errors error) {
     assertThat(Errors.forCode(response.errorCode())).isEqualTo(error);
     assertThat(response.baseOffset()).isEqualTo(-1);
-  }
-
-  static void await(BooleanSupplier condition) throws InterruptedException {
-    long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("time is up").isLessThan(deadline);
-      Thread.sleep(5);
-    }
   }
 
   private void handOver(CompletionStage<Boolean> shown) throws Exception {
@@ -332,7 +324,7 @@ final class ProduceRequestsTest {
     // A request that is answered at once waits for its turn behind them.
     client.send(ApiKeys.METADATA, 12, Requests.metadata("t"));
     // All five were appended although none was answered.
-    await(() -> fixture.log.memory("t", 0).heldCommits() == 5);
+    eventually(() -> fixture.log.memory("t", 0).heldCommits() == 5);
     fixture.log.memory("t", 0).commitHeld();
     for (int i = 0; i < 5; i++) {
       ProduceResponseData answer = (ProduceResponseData) client.receive().data();

@@ -1,5 +1,6 @@
 package io.floe.gateway.kafka;
 
+import static io.floe.testsupport.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.gateway.GatewayFixture;
@@ -101,7 +102,7 @@ final class ProduceValidationTest {
     assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.INVALID_RECORD);
     assertThat(response.errorMessage()).contains("record count is 3, but the batch holds 2");
     assertThat(partition.stored()).isEmpty();
-    ProduceRequestsTest.await(() -> fixture.gateway.requestMemoryUsed() == 0);
+    eventually(() -> fixture.gateway.requestMemoryUsed() == 0);
   }
 
   @ParameterizedTest
@@ -124,7 +125,7 @@ final class ProduceValidationTest {
     client.send(ApiKeys.PRODUCE, 9, request(-1, batch(Compression.NONE, 2)));
     // Requests of a connection are dispatched in order, so this topic shows that both were.
     client.send(ApiKeys.METADATA, 12, Requests.metadata("marker").setAllowAutoTopicCreation(true));
-    ProduceRequestsTest.await(() -> fixture.log.metadata().topic("marker") != null);
+    eventually(() -> fixture.log.metadata().topic("marker") != null);
     try (RawClient other = new RawClient(fixture.port())) {
       Object answer = other.call(ApiKeys.PRODUCE, 9, request(-1, batch(Compression.NONE, 3)));
       assertThat(only(answer).baseOffset()).isZero();
@@ -148,14 +149,14 @@ final class ProduceValidationTest {
     client.send(ApiKeys.PRODUCE, 9, request("z", batch(Compression.ZSTD, 2)));
     client.send(ApiKeys.PRODUCE, 9, request("z", batch(Compression.NONE, 3)));
     client.send(ApiKeys.METADATA, 12, Requests.metadata("marker").setAllowAutoTopicCreation(true));
-    ProduceRequestsTest.await(() -> fixture.log.metadata().topic("marker") != null);
+    eventually(() -> fixture.log.metadata().topic("marker") != null);
     decompressionAllowed.complete(true);
 
     assertThat(only(client.receive().data()).baseOffset()).isEqualTo(2);
     assertThat(only(client.receive().data()).baseOffset()).isEqualTo(3);
     assertThat(recompressed.stored())
         .allMatch(stored -> BatchHeader.hasCompression(stored, 0, Compression.ZSTD));
-    ProduceRequestsTest.await(() -> fixture.gateway.requestMemoryUsed() == 0);
+    eventually(() -> fixture.gateway.requestMemoryUsed() == 0);
   }
 
   @Test
@@ -193,13 +194,13 @@ final class ProduceValidationTest {
   void appendsAQueuedBatchWhoseProducerHasDisconnected() throws Exception {
     blockDecompression();
     client.sendSilent(ApiKeys.PRODUCE, 9, request(0, batch(Compression.LZ4, 1)));
-    ProduceRequestsTest.await(() -> fixture.gateway.requestMemoryUsed() > 0);
+    eventually(() -> fixture.gateway.requestMemoryUsed() > 0);
     client.close();
-    ProduceRequestsTest.await(() -> fixture.gateway.connections() == 0);
+    eventually(() -> fixture.gateway.connections() == 0);
     assertThat(fixture.gateway.requestMemoryUsed()).as("held while queued").isPositive();
     decompressionAllowed.complete(true);
-    ProduceRequestsTest.await(() -> partition.stored().size() == 1);
-    ProduceRequestsTest.await(() -> fixture.gateway.requestMemoryUsed() == 0);
+    eventually(() -> partition.stored().size() == 1);
+    eventually(() -> fixture.gateway.requestMemoryUsed() == 0);
   }
 
   @Test

@@ -45,6 +45,7 @@ import io.floe.security.SecuredNode;
 import io.floe.security.authentication.ScramCredentials;
 import io.floe.security.setup.CertificateAuthority;
 import io.floe.security.setup.ClusterSecrets;
+import io.floe.testsupport.Waits;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -327,13 +328,9 @@ final class SecuredGateway implements AutoCloseable {
 
   private static void await(BooleanSupplier condition, Supplier<String> message)
       throws InterruptedException {
-    long deadlineNanos = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadlineNanos > 0) {
-        throw new AssertionError(message.get());
-      }
-      Thread.sleep(2);
-    }
+    Waits.await()
+        .untilAsserted(
+            () -> assertThat(condition.getAsBoolean()).withFailMessage(message).isTrue());
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.floe.gateway.kafka;
 
 import static io.floe.gateway.kafka.RawClient.batch;
+import static io.floe.testsupport.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.gateway.GatewayFixture;
@@ -75,7 +76,7 @@ final class SilentPeerTest {
       waiting.add(connect());
       waiting.getLast().send(api, version, request);
     }
-    ProduceRequestsTest.await(() -> peer.getNumberOfDependents() == WAITING);
+    eventually(() -> peer.getNumberOfDependents() == WAITING);
     return waiting;
   }
 
@@ -103,7 +104,7 @@ final class SilentPeerTest {
       assertThat(values((FetchResponseData) client.receive().data()))
           .containsExactly("local", "remote");
     }
-    ProduceRequestsTest.await(() -> fixture.log.openSlices() == 0);
+    eventually(() -> fixture.log.openSlices() == 0);
   }
 
   @Test
@@ -126,6 +127,6 @@ final class SilentPeerTest {
     for (RawClient client : waiting) {
       assertThat(client.receive().errorCounts()).containsKey(Errors.UNKNOWN_SERVER_ERROR);
     }
-    ProduceRequestsTest.await(() -> fixture.log.openSlices() == 0);
+    eventually(() -> fixture.log.openSlices() == 0);
   }
 }

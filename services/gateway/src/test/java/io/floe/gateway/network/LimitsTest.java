@@ -1,5 +1,6 @@
 package io.floe.gateway.network;
 
+import static io.floe.testsupport.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.limits.Limit;
@@ -13,7 +14,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -21,16 +21,10 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Test;
 
 final class LimitsTest {
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("time is up").isLessThan(deadline);
-      Thread.sleep(5);
-    }
-  }
 
   private static void assertServes(RawClient client) throws IOException {
     ApiMessage answer =
@@ -50,7 +44,7 @@ final class LimitsTest {
         assertThat(fixture.log.limitsReached()).containsExactly(Limit.KAFKA_CONNECTIONS);
       }
       assertServes(first);
-      await(() -> fixture.gateway.connections() == 1);
+      eventually(() -> fixture.gateway.connections() == 1);
       try (RawClient third = new RawClient(fixture.port())) {
         assertServes(third);
       }
@@ -81,7 +75,7 @@ final class LimitsTest {
         assertThat(client.isClosedByPeer()).isTrue();
         assertThat(Duration.ofNanos(System.nanoTime() - begin))
             .isGreaterThan(Duration.ofSeconds(1));
-        await(() -> fixture.gateway.connections() == 0);
+        eventually(() -> fixture.gateway.connections() == 0);
       }
     }
   }
@@ -133,9 +127,9 @@ final class LimitsTest {
         }
       }
       assertServes(other);
-      await(() -> fixture.gateway.connections() == 1);
-      await(() -> fixture.gateway.requestMemoryUsed() == 0);
-    } catch (AssertionError e) {
+      eventually(() -> fixture.gateway.connections() == 1);
+      eventually(() -> fixture.gateway.requestMemoryUsed() == 0);
+    } catch (AssertionError | ConditionTimeoutException e) {
       throw new AssertionError("seed " + seed, e);
     }
   }
@@ -188,14 +182,14 @@ final class LimitsTest {
       for (int i = 0; i < 10; i++) {
         client.send(ApiKeys.PRODUCE, 9, produce());
       }
-      await(() -> fixture.log.memory("t", 0).heldCommits() == 3);
+      eventually(() -> fixture.log.memory("t", 0).heldCommits() == 3);
       Thread.sleep(300);
       assertThat(fixture.log.memory("t", 0).heldCommits()).isEqualTo(3);
       fixture.log.memory("t", 0).commitHeld();
       for (int i = 0; i < 10; i++) {
         assertThat(client.receive()).isNotNull();
       }
-      await(() -> fixture.gateway.requestMemoryUsed() == 0);
+      eventually(() -> fixture.gateway.requestMemoryUsed() == 0);
     }
   }
 
@@ -210,7 +204,7 @@ final class LimitsTest {
         clients.add(client);
         client.send(ApiKeys.PRODUCE, 9, produce());
       }
-      await(() -> fixture.gateway.requestMemoryUsed() >= 1024);
+      eventually(() -> fixture.gateway.requestMemoryUsed() >= 1024);
       Thread.sleep(300);
       // A request has some 170 bytes; each network thread may pass the bound by one.
       assertThat(fixture.gateway.requestMemoryUsed()).isLessThan(3_000);
@@ -230,12 +224,12 @@ final class LimitsTest {
       fixture.log.memory("t", 0).holdCommits();
       try (RawClient client = new RawClient(fixture.port())) {
         client.send(ApiKeys.PRODUCE, 9, produce());
-        await(() -> fixture.log.memory("t", 0).heldCommits() == 1);
+        eventually(() -> fixture.log.memory("t", 0).heldCommits() == 1);
       }
-      await(() -> fixture.gateway.connections() == 0);
+      eventually(() -> fixture.gateway.connections() == 0);
       assertThat(fixture.gateway.requestMemoryUsed()).as("the log still has it").isPositive();
       fixture.log.memory("t", 0).commitHeld();
-      await(() -> fixture.gateway.requestMemoryUsed() == 0);
+      eventually(() -> fixture.gateway.requestMemoryUsed() == 0);
     }
   }
 
@@ -247,8 +241,8 @@ final class LimitsTest {
       fixture.log.memory("t", 0).holdCommits();
       fixture.log.memory("t", 0).giveBackAtOnce();
       client.send(ApiKeys.PRODUCE, 9, produce());
-      await(() -> fixture.log.memory("t", 0).heldCommits() == 1);
-      await(() -> fixture.gateway.requestMemoryUsed() == 0);
+      eventually(() -> fixture.log.memory("t", 0).heldCommits() == 1);
+      eventually(() -> fixture.gateway.requestMemoryUsed() == 0);
       fixture.log.memory("t", 0).commitHeld();
       ProduceResponseData answer = (ProduceResponseData) client.receive().data();
       assertThat(answer.responses().find("t", Uuid.ZERO_UUID).partitionResponses().get(0))
@@ -263,7 +257,7 @@ final class LimitsTest {
     fixture.log.memory("t", 0).holdCommits();
     try (RawClient client = new RawClient(fixture.port())) {
       client.send(ApiKeys.PRODUCE, 9, produce());
-      await(() -> fixture.log.memory("t", 0).heldCommits() == 1);
+      eventually(() -> fixture.log.memory("t", 0).heldCommits() == 1);
       long begin = System.nanoTime();
       fixture.close();
       assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(10));

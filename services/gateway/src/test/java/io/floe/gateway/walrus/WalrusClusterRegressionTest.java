@@ -15,6 +15,7 @@ import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
+import io.floe.testsupport.Waits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -170,11 +171,9 @@ class WalrusClusterRegressionTest {
   }
 
   private static void awaitSealed(String topic, int segments) throws IOException {
-    long deadlineNanos = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-    while (numbers(SEALED, answer(1, "STATE " + topic)).size() < segments) {
-      assertThat(System.nanoTime()).as("rolled in time").isLessThan(deadlineNanos);
-      LockSupport.parkNanos(50_000_000);
-    }
+    Waits.awaitSlowly(Duration.ofMinutes(1))
+        .alias("rolled")
+        .until(() -> numbers(SEALED, answer(1, "STATE " + topic)).size() >= segments);
   }
 
   private static void collect(int node, String topic, ConcurrentLinkedQueue<String> got) {

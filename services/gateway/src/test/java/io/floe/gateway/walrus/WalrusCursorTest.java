@@ -9,6 +9,7 @@ import io.floe.gateway.TransactionalBatches;
 import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.TopicId;
+import io.floe.testsupport.Waits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -91,11 +92,7 @@ class WalrusCursorTest {
   }
 
   private void awaitSaved(long offset) throws InterruptedException {
-    long deadlineNanos = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-    while (nodes.cursors.saved.getOrDefault("t", 0L) < offset
-        && System.nanoTime() - deadlineNanos < 0) {
-      Thread.sleep(10);
-    }
+    Waits.await().until(() -> nodes.cursors.saved.getOrDefault("t", 0L), saved -> saved >= offset);
     assertThat(nodes.cursors.saved).containsEntry("t", offset);
   }
 
@@ -417,10 +414,7 @@ class WalrusCursorTest {
     nodes.cursors.saved.put("t", 2L);
     nodes.side(GatewayLog.NODE).refresh();
     awaitSaved(2);
-    long deadlineNanos = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-    while (nodes.cursors.history.isEmpty() && System.nanoTime() - deadlineNanos < 0) {
-      Thread.sleep(5);
-    }
+    Waits.eventually(() -> !nodes.cursors.history.isEmpty());
     assertThat(nodes.cursors.history).containsExactly(2L);
   }
 

@@ -23,6 +23,7 @@ import io.floe.model.security.Resource;
 import io.floe.security.SecuredNode;
 import io.floe.security.setup.CertificateAuthority;
 import io.floe.security.setup.ClusterSecrets;
+import io.floe.testsupport.Waits;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
@@ -30,14 +31,12 @@ import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -126,21 +125,14 @@ final class WalrusSecurityTest {
     return TlsMaterial.load(new TlsFiles(certificate, key, directory.resolve("ca.pem"))).context();
   }
 
-  private static void await(Callable<Boolean> condition) throws Exception {
-    Instant deadline = Instant.now().plus(Duration.ofMinutes(1));
-    while (!condition.call()) {
-      assertThat(Instant.now()).isBefore(deadline);
-      Thread.sleep(5);
-    }
-  }
-
   private void awaitAudit(String... parts) throws Exception {
     Path file = directory.resolve("audit/access.jsonl");
-    await(
-        () ->
-            Files.exists(file)
-                && Files.readAllLines(file).stream()
-                    .anyMatch(line -> Stream.of(parts).allMatch(line::contains)));
+    Waits.await()
+        .until(
+            () ->
+                Files.exists(file)
+                    && Files.readAllLines(file).stream()
+                        .anyMatch(line -> Stream.of(parts).allMatch(line::contains)));
   }
 
   private static WalrusCommand parse(String command) {
@@ -255,7 +247,7 @@ final class WalrusSecurityTest {
         new WalrusClient(address, certificate(SECRETS.clientAuthority(), "admin"))) {
       assertThat(client.ask("GET orders")).isEqualTo("OK first");
     }
-    await(() -> gateway.connections() == 0);
+    Waits.await().until(() -> gateway.connections() == 0);
     assertThat(nodes.cursors.saved).containsEntry("orders", 1L);
   }
 
@@ -332,6 +324,6 @@ final class WalrusSecurityTest {
     try (WalrusClient client = new WalrusClient(address)) {
       assertThat(client.ask("STATE orders")).startsWith("{");
     }
-    await(() -> gateway.connections() == 0);
+    Waits.await().until(() -> gateway.connections() == 0);
   }
 }
