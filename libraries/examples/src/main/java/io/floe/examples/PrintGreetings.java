@@ -8,7 +8,7 @@ import io.floe.client.Subscriptions;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/// The README's program: consumes a topic as a Pekko Streams source.
+/// The README's consumer: reads a topic as a Pekko Streams source.
 public final class PrintGreetings {
   private PrintGreetings() {}
 

@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.floe.client.Producer;
-import io.floe.client.ProducerRecord;
 import io.floe.client.embedded.EmbeddedFloe;
 import io.floe.client.testkit.FloeTestKit;
 import java.io.ByteArrayOutputStream;
@@ -15,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -48,15 +45,9 @@ final class ExamplesTest {
                   .get(60, TimeUnit.SECONDS))
           .containsExactly("0: one", "1: two");
       kit.createTopic("greetings", 1);
-      Source.from(
-              List.of(
-                  ProducerRecord.of("greetings", "alice", "hello"),
-                  ProducerRecord.of("greetings", "bob", "hi")))
-          .runWith(Producer.plainSink(kit.producerSettings()), kit.system())
-          .toCompletableFuture()
-          .get(60, TimeUnit.SECONDS);
+      SendGreetings.main(new String[] {kit.bootstrap()});
       assertThat(outputOf(() -> PrintGreetings.main(new String[] {kit.bootstrap()})))
-          .containsSubsequence("alice says hello", "bob says hi");
+          .containsSubsequence("carol says hello", "dave says hello");
       kit.createTopic("lines", 1);
       Path file = dataDir.resolve("copy.txt");
       kit.write("lines", "a", "b", "c");

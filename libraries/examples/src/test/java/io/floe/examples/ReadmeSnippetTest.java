@@ -21,7 +21,7 @@ final class ReadmeSnippetTest {
 
   @Test
   void theDocsShowTheExamplesVerbatim() throws IOException {
-    assertThat(compared(ROOT.resolve("README.md"))).isEqualTo(1);
+    assertThat(compared(ROOT.resolve("README.md"))).isEqualTo(2);
     assertThat(compared(ROOT.resolve("docs/guides/pekko-streams.md"))).isEqualTo(6);
   }
 
