@@ -30,6 +30,8 @@
       <dependency><groupId>io.floe</groupId><artifactId>floe-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-schemas</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.floe</groupId><artifactId>floe-tables</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.floe</groupId><artifactId>floe-s3</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-journal</artifactId><version>${project.version}</version></dependency>
     </dependencies>

@@ -31,7 +31,9 @@ final class DeployedArtifactsTest {
           "floe-gateway",
           "floe-embedded",
           "floe-journal",
-          "floe-schemas");
+          "floe-schemas",
+          "floe-tables",
+          "floe-s3");
 
   private static final List<String> SHIPPED =
       List.of(
