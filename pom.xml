@@ -6,7 +6,7 @@
 
   <groupId>io.floe</groupId>
   <artifactId>floe</artifactId>
-  <version>0.4.0-SNAPSHOT</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Floe</name>
   <description>A distributed log streaming engine on the JVM.</description>

@@ -7,7 +7,7 @@
   <!-- No parent: an application that imports this POM would also import the parent's versions. -->
   <groupId>io.floe</groupId>
   <artifactId>floe-bom</artifactId>
-  <version>0.4.0-SNAPSHOT</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>floe-bom</name>
   <description>The versions of the Floe artifacts that applications depend on.</description>

@@ -2,6 +2,6 @@ apiVersion: v2
 name: floe
 description: A Floe cluster, a distributed log that Kafka clients can use
 type: application
-version: 0.4.0
-appVersion: 0.4.0-SNAPSHOT
+version: 0.5.0
+appVersion: 0.5.0-SNAPSHOT
 kubeVersion: ">=1.25.0-0"

@@ -11,7 +11,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release>
-    <floe.version>0.4.0-SNAPSHOT</floe.version>
+    <floe.version>0.5.0-SNAPSHOT</floe.version>
   </properties>
 
   <dependencies>
