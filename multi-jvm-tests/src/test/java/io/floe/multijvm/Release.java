@@ -17,7 +17,8 @@ import java.util.List;
 enum Release {
   V0_1_0("f4bb073f"),
   V0_2_0("f6c97e7d"),
-  V0_3_0("cfd2a9e9");
+  V0_3_0("cfd2a9e9"),
+  V0_4_0("025a3886");
 
   private static final Duration BUILD_LIMIT = Duration.ofMinutes(7);
 

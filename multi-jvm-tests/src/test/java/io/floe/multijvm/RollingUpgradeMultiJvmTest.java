@@ -137,7 +137,7 @@ final class RollingUpgradeMultiJvmTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"V0_2_0, 5", "V0_3_0, 10"})
+  @CsvSource({"V0_2_0, 5", "V0_3_0, 10", "V0_4_0, 11"})
   void upgradesALaterReleaseUnderLoadRollsItBackAndFinalizes(Release release, int level)
       throws Exception {
     Path old = release.launcher();
