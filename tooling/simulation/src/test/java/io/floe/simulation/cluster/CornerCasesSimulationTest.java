@@ -46,7 +46,8 @@ class CornerCasesSimulationTest {
   private static void endsWith(
       Special special, Set<ClusterOutcome> outcomes, ClusterFault... together) {
     List<String> far = new ArrayList<>();
-    for (long seed = 1; seed <= SEEDS_MAX; seed++) {
+    for (long tried = 0; tried < SEEDS_MAX; tried++) {
+      long seed = (firstSeed(outcomes) - 1 + tried) % SEEDS_MAX + 1;
       ClusterSimulation.Report report = run(new ClusterSimulation.Plan(seed, STEPS, null, special));
       List<Enum<?>> missing = new ArrayList<>();
       for (ClusterOutcome outcome : outcomes) {
@@ -66,6 +67,17 @@ class CornerCasesSimulationTest {
       far.add(seed + " without " + missing);
     }
     throw new AssertionError(outcomes + " never came of " + List.of(together) + ": " + far);
+  }
+
+  /// A seed that has the rare outcome. If the random draws change, the search only takes longer.
+  private static long firstSeed(Set<ClusterOutcome> outcomes) {
+    return switch (outcomes.iterator().next()) {
+      case OLD_WRITER_STOPPED -> 108;
+      case STAYED_FENCED_WHEN_OPENED -> 134;
+      case SEALED_BY_FORCE -> 94;
+      case ROLL_GAVE_WAY_TO_A_SEAL -> 321;
+      default -> 1;
+    };
   }
 
   @Test

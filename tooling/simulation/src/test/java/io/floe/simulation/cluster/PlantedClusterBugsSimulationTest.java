@@ -74,25 +74,25 @@ class PlantedClusterBugsSimulationTest {
   /// all seeds and only takes longer.
   private static long firstSeed(ClusterBug bug) {
     return switch (bug) {
-      case RECOVERY_QUORUM_ONE_LESS -> 14;
-      case NO_ATTEMPT_CHECK_AT_THE_COMMIT -> 287;
+      case RECOVERY_QUORUM_ONE_LESS -> 16;
+      case NO_ATTEMPT_CHECK_AT_THE_COMMIT -> 334;
       case WIPED_STORE_COUNTS -> 479;
-      case APPEND_AFTER_A_PROPOSED_ROLL -> 21;
-      case PAGE_CACHE_COUNTED_DURABLE -> 14;
-      case IN_DOUBT_MARK_LOST -> 20;
+      case APPEND_AFTER_A_PROPOSED_ROLL -> 26;
+      case PAGE_CACHE_COUNTED_DURABLE -> 69;
+      case IN_DOUBT_MARK_LOST -> 22;
       case UNSYNCED_NOT_IN_DOUBT -> 102;
-      case DAMAGED_COUNTED_AS_SHORT -> 40;
+      case DAMAGED_COUNTED_AS_SHORT -> 50;
       case FENCE_WITHOUT_CREATING -> 331;
-      case ORPHANS_CLEANED_BY_OLDER_METADATA -> 52;
+      case ORPHANS_CLEANED_BY_OLDER_METADATA -> 76;
       case OFFSET_REASSIGNED_AFTER_FAILURE -> 65;
       case SEALERS_PREEMPT_EACH_OTHER -> 5;
-      case LEADERSHIP_NOT_CHECKED -> 139;
-      case ASKED_WHILE_PROPOSED -> 89;
-      case FORMER_STORE_REGISTERED_LATE -> 157;
-      case LOST_SESSION_NEVER_RESTORED -> 12;
+      case LEADERSHIP_NOT_CHECKED -> 147;
+      case ASKED_WHILE_PROPOSED -> 217;
+      case FORMER_STORE_REGISTERED_LATE -> 348;
+      case LOST_SESSION_NEVER_RESTORED -> 17;
       case WRITER_NOT_STOPPED_BY_A_FENCE -> 36;
       case DOWN_REPLICA_COUNTED_AS_LOST -> 10;
-      case BELOW_QUORUM_WITHOUT_DAMAGE -> 5;
+      case BELOW_QUORUM_WITHOUT_DAMAGE -> 10;
       case NO_PLAN_AFTER_A_LIVENESS_CHANGE -> 2;
       case NO_PLAN_AFTER_A_REPAIR_BACKOFF -> 124;
       case DAMAGE_FORGOTTEN_AFTER_A_FAILED_REPAIR -> 5;

@@ -81,7 +81,7 @@ final class TransactionSimulationTest {
   /// KAFKA-17754. The same history of a KIP-890 client breaks I21, and fails any run.
   @Test
   void aLateRequestOfTheOlderProtocolCanJoinTheNextTransaction() {
-    assertThat(seedsFrom(163))
+    assertThat(seedsFrom(280))
         .anyMatch(
             seed ->
                 run(seed)
@@ -110,10 +110,11 @@ final class TransactionSimulationTest {
 
   private static long firstSeed(TransactionBug bug) {
     return switch (bug) {
-      case VERIFICATION_WITHOUT_LEADERSHIP_CHECK -> 8;
-      case VERIFICATION_SURVIVES_A_MARKER -> 119;
+      case VERIFICATION_WITHOUT_LEADERSHIP_CHECK -> 10;
+      case VERIFICATION_SURVIVES_A_MARKER -> 141;
       case NUMBER_IGNORED -> 69;
-      case MISSING_LIST_READ_AS_EMPTY, STALE_ANSWER_ABORTS_THE_NEXT_TRANSACTION -> 8;
+      case MISSING_LIST_READ_AS_EMPTY -> 8;
+      case STALE_ANSWER_ABORTS_THE_NEXT_TRANSACTION -> 19;
       case CHECKPOINT_SPLITS_A_KEY -> 131;
       default -> 1;
     };

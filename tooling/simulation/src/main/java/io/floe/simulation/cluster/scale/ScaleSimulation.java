@@ -42,7 +42,7 @@ import java.util.function.Consumer;
 /// The history checks every write, acknowledgement and seal as it happens, and all chains, logs and
 /// replicas at the end.
 ///
-/// Errors: `BrokenInvariant`. Source: `docs/operating/sizing.md`.
+/// Errors: `BrokenInvariant`. Source: `docs/evidence/large-cluster.md`.
 public final class ScaleSimulation {
   private static final int REPLICATION_FACTOR = 3;
   private static final int RACKS = 3;
