@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpsServer;
 import com.typesafe.config.ConfigFactory;
 import io.floe.api.tls.TlsFiles;
 import io.floe.api.tls.TlsMaterial;
+import io.floe.http.testing.ClassOrder;
 import io.floe.http.testing.Client;
 import io.floe.http.testing.Eventually;
 import io.floe.http.testing.TestCluster;
@@ -23,10 +24,12 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node that takes tokens, and logins over HTTP behind a proxy, while the issuer has no keys.
+@Order(ClassOrder.OWN_NODES)
 final class IssuerReadinessTest {
   @TempDir Path files;
 

@@ -14,6 +14,7 @@ import io.floe.api.wire.FrameWriter;
 import io.floe.api.wire.Request;
 import io.floe.api.wire.RequestCodec;
 import io.floe.api.wire.Wire;
+import io.floe.http.testing.ClassOrder;
 import io.floe.http.testing.Eventually;
 import io.floe.http.testing.TestCluster;
 import io.floe.model.PartitionId;
@@ -48,11 +49,13 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Clients exceed limits, at the second node where they can choose, and the first node's health
 /// names each limit.
+@Order(ClassOrder.OWN_NODES)
 final class LimitFindingsTest {
   private static final int KAFKA_CONNECTIONS_MAX = 50;
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.Caller;
 import io.floe.api.metrics.Metric;
+import io.floe.http.testing.ClassOrder;
 import io.floe.http.testing.Eventually;
 import io.floe.http.testing.Scrape;
 import io.floe.http.testing.TestCluster;
@@ -19,12 +20,14 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /// How often a produced byte crosses between racks, for Kafka clients in the rack of node 1. The
-/// `RESULT` lines are the figures of `docs/operating/sizing.md`.
+/// `RESULT` lines of the full suite are the figures of `docs/operating/sizing.md`.
+@Order(ClassOrder.OWN_NODES)
 class CrossRackTrafficTest {
-  private static final int RECORDS = 20_000;
+  private static final int RECORDS = Boolean.getBoolean("floe.test.full") ? 20_000 : 4_000;
   private static final int PARTITIONS = 6;
   private static TestCluster cluster;
 

@@ -14,6 +14,7 @@ import io.floe.api.group.GroupPartition;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
 import io.floe.api.metrics.Metric;
+import io.floe.http.testing.ClassOrder;
 import io.floe.http.testing.Eventually;
 import io.floe.http.testing.Scrape;
 import io.floe.http.testing.TestCluster;
@@ -50,9 +51,11 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /// One node mirrors another. Each test has a mirror and topics of its own.
+@Order(ClassOrder.OWN_NODES)
 final class MirrorRoutesTest {
   private static TestCluster source;
   private static TestCluster standby;

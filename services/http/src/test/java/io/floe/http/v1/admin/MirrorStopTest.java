@@ -3,6 +3,7 @@ package io.floe.http.v1.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.jobs.Jobs;
+import io.floe.http.testing.ClassOrder;
 import io.floe.http.testing.TestCluster;
 import io.floe.testsupport.Waits;
 import java.time.Duration;
@@ -12,8 +13,10 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
+@Order(ClassOrder.OWN_NODES)
 final class MirrorStopTest {
   @Test
   void aStopEndsTheWaitsForASourceThatDoesNotAnswer() throws Exception {

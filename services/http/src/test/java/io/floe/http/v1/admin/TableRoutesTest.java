@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
 import io.floe.api.metrics.Metric;
+import io.floe.http.testing.ClassOrder;
 import io.floe.http.testing.Client;
 import io.floe.http.testing.Eventually;
 import io.floe.http.testing.Scrape;
@@ -25,10 +26,12 @@ import org.apache.iceberg.exceptions.NoSuchTableException;
 import org.apache.iceberg.rest.RESTCatalog;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The routes of tables, and the catalog as Iceberg's client sees it, on a node without security.
+@Order(ClassOrder.OWN_NODES)
 final class TableRoutesTest {
   private static final Namespace FLOE = Namespace.of("floe");
   private static final String TABLES = "/iceberg/v1/namespaces/floe/tables";

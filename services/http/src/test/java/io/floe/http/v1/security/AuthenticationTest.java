@@ -14,6 +14,7 @@ import io.floe.api.peer.PeerRpc;
 import io.floe.api.security.Authenticator;
 import io.floe.http.HttpServer;
 import io.floe.http.HttpSettings;
+import io.floe.http.testing.ClassOrder;
 import io.floe.http.testing.Client;
 import io.floe.http.testing.Eventually;
 import io.floe.http.testing.FakeDiagnostics;
@@ -34,12 +35,14 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// TLS, logins and sessions.
 @Tag("full")
+@Order(ClassOrder.SECURED_NODES)
 final class AuthenticationTest {
   private static final List<String> HOSTS = List.of("localhost", "127.0.0.1");
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.floe.api.limits.Limit;
+import io.floe.http.testing.ClassOrder;
 import io.floe.http.testing.Client;
 import io.floe.http.testing.Eventually;
 import io.floe.model.metadata.MetadataState;
@@ -14,9 +15,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /// Rights and quotas. Requests go to node 1 and topics are led by node 2, so they are forwarded.
+@Order(ClassOrder.SECURED_NODES)
 final class AuthorizationTest {
   private final SecuredCluster cluster = SecuredCluster.shared();
 

@@ -2,14 +2,17 @@ package io.floe.http.v1.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.http.testing.ClassOrder;
 import io.floe.http.testing.Client;
 import io.floe.http.testing.Eventually;
 import java.net.http.HttpRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /// A subject has the rights of its topic.
+@Order(ClassOrder.SECURED_NODES)
 final class RegistryRightsTest {
   private static final String SCHEMA =
       "{\"schemaType\": \"JSON\", \"schema\": \"{\\\"title\\\": \\\"secret\\\"}\"}";

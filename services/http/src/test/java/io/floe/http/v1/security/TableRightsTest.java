@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.floe.http.testing.ClassOrder;
 import io.floe.http.testing.Client;
 import io.floe.http.testing.Eventually;
 import io.floe.http.testing.TestTable;
@@ -19,9 +20,11 @@ import org.apache.iceberg.exceptions.NotAuthorizedException;
 import org.apache.iceberg.rest.RESTCatalog;
 import org.apache.iceberg.rest.auth.TLSConfigurer;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /// Tables on two secured nodes, with Iceberg's client.
+@Order(ClassOrder.SECURED_NODES)
 final class TableRightsTest {
   private static final SecuredCluster CLUSTER = SecuredCluster.shared();
   private static final Namespace FLOE = Namespace.of("floe");
