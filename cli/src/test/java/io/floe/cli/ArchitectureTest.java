@@ -211,13 +211,21 @@ final class ArchitectureTest {
     onlyUsedBy("org.apache.pekko..", "journal", "actors", "streams", "client");
   }
 
+  /// As a stream, because an ArchUnit rule takes seconds to describe every dependency.
+  ///
+  /// @param library a package followed by two dots, which stand for its subpackages
   private static void onlyUsedBy(String library, String... modules) {
-    noClasses()
-        .that(DescribedPredicate.not(areIn(modules)))
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage(library)
-        .check(FLOE);
+    String prefix = library.substring(0, library.length() - 1);
+    Stream<Dependency> uses =
+        FLOE.stream()
+            .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+            .filter(
+                use -> use.getTargetClass().getBaseComponentType().getName().startsWith(prefix));
+    DescribedPredicate<JavaClass> allowed = areIn(modules);
+
+    assertThat(uses.filter(use -> !allowed.test(use.getOriginClass())))
+        .map(Dependency::getDescription)
+        .isEmpty();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.floe.cli;
 
+import io.floe.testsupport.PackagedProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,8 +27,9 @@ public record CommandRun(int exitCode, String out, String err) {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
-                "-Dstderr.encoding=UTF-8",
-                Floe.class.getName()));
+                "-Dstderr.encoding=UTF-8"));
+    command.addAll(PackagedProgram.clientOptions());
+    command.add(Floe.class.getName());
     command.addAll(List.of(arguments));
     Path out = Files.createTempFile(directory, "out", null);
     Path err = Files.createTempFile(directory, "err", null);
@@ -35,7 +37,6 @@ public record CommandRun(int exitCode, String out, String err) {
         new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile());
     builder.redirectInput(
         Files.writeString(Files.createTempFile(directory, "in", null), input).toFile());
-    builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
     Process process = builder.start();
     try {
       return new CommandRun(process.waitFor(), Files.readString(out), Files.readString(err));

@@ -2,6 +2,7 @@ package io.floe.compatibility;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.floe.testsupport.PackagedProgram;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -56,33 +57,13 @@ final class FloeProcess implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Dfloe.root=" + Release.CHECKOUT));
-    command.addAll(classPathOptions());
+    command.addAll(PackagedProgram.nodeOptions());
     command.add(main);
     command.addAll(arguments);
     Path errors = Files.createTempFile("floe-compatibility", ".err");
     ProcessBuilder builder = new ProcessBuilder(command).redirectError(errors.toFile());
     builder.environment().putAll(environment);
     return new FloeProcess(builder.start(), errors);
-  }
-
-  /// `floe test` has packaged the program and made its startup cache, which halves the CPU time of
-  /// a start. The JVM uses the cache only if the packaged jars come first.
-  private static List<String> classPathOptions() throws IOException {
-    String own = System.getProperty("java.class.path");
-    if (!Boolean.getBoolean("floe.test.packaged")) {
-      return List.of("-cp", own);
-    }
-    Path built = Release.CHECKOUT.resolve("cli/target");
-    String libraries =
-        Files.readString(built.resolve("floe/classpath"))
-            .strip()
-            .replace("lib/", built + "/floe/lib/");
-    return List.of(
-        "-XX:AOTCache=" + built.resolve("floe/floe.aot"),
-        "-Xlog:aot*=off",
-        "-Xlog:cds*=off",
-        "-cp",
-        String.join(":", built.resolve("floe-cli.jar").toString(), libraries, own));
   }
 
   /// Waits for the first line of `floe start` and returns its JSON object.
