@@ -2,6 +2,9 @@
 # Builds with Maven when the sources have changed.
 # Sourced by ../floe.
 
+# Most Mavens run too briefly for the optimising JIT compiler to pay.
+maven_jit=-XX:TieredStopAtLevel=1
+
 # Replaces this shell with Maven, so that a caller in the background gets its process id.
 exec_maven() {
   command -v mvn >/dev/null ||
@@ -11,10 +14,9 @@ exec_maven() {
     fail "$FOUND_JDK has no compiler: building needs a JDK, not a JRE" \
       "set FLOE_JAVA_HOME to a JDK $JDK_MAJOR"
   # JDK 25 warns about the Unsafe calls of Maven's own libraries; older JVMs refuse the flag.
-  # Its JVM runs too briefly for the optimising JIT compiler to pay.
   cd -- "$CHECKOUT" || exit
   exec env JAVA_HOME="$FOUND_JDK" \
-    MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -XX:TieredStopAtLevel=1 ${MAVEN_OPTS:--XX:+UseSerialGC -Xms512m}" \
+    MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED $maven_jit ${MAVEN_OPTS:--XX:+UseSerialGC -Xms512m}" \
     mvn -B -Dstyle.color=never "$@"
 }
 
@@ -22,21 +24,12 @@ run_maven() {
   (exec_maven "$@")
 }
 
-list_module_directories() {
-  sed -n 's|.*<module>\(.*\)</module>.*|\1|p' "$CHECKOUT/pom.xml"
-}
-
-# Prints the directory of module $1, which is a name (gateway) or a directory (services/gateway).
-module_directory() {
-  local directory all
-  all=$(list_module_directories)
-  for directory in $all; do
-    if [[ ${1%/} == "$directory" || ${1%/} == "${directory##*/}" ]]; then
-      printf '%s\n' "$directory"
-      return
-    fi
-  done
-  fail "there is no module ${1@Q}, only:" "${all//$'\n'/ }"
+# Runs a Maven that may compile all modules with their tests. That is long enough for the optimising
+# JIT compiler, if it inlines little. A third thread compiles while another waits for a download.
+run_long_build() {
+  local maven_jit='-XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600'
+  maven_jit+=' -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off'
+  run_maven verify -T 3 -DskipTests "$@"
 }
 
 # The class path of the program that the build packages.

@@ -12,9 +12,11 @@ Tasks for contributors; each prints the command that it runs.
   docs                    regenerate docs/reference/cli.md, configuration.md and the benchmark tables
   measure [REPORT...]     repeat the runs of docs/evidence/benchmarks, and replace their reports
   compile [MODULE]        compile, and check with Error Prone and NullAway; run no tests
-  test MODULE [TEST]      tests of one module, or of one class or Class#method
-  retest MODULE [--shard NAME]
+  test MODULE [TEST]      tests of that module alone, or its named classes or Class#method;
+                          commas separate several, and * stands for any part of a class's name
+  retest MODULE [--changed | --shard NAME]
                           tests of one module as it was last built: one job of `floe test`
+  times                   record the times of the last passed `floe test` in tooling/checks
   shards                  the shard of each test class
   processes [TEST]        tests with real processes (multi-jvm-tests)
   bugs [NAME...]          plant each bug of tooling/checks/planted-bugs, and check that a test fails
@@ -88,12 +90,9 @@ command_dev() {
       ;;
     test)
       [[ $# -ge 1 ]] || { dev_usage >&2; exit 2; }
-      module=$(module_directory "$1")
-      shift
-      ensure_liburing
-      maven_shown test -pl "$module" -am -Dsurefire.failIfNoSpecifiedTests=false \
-        ${1:+-Dtest="$1" -Dfloe.test.excluded=none}
+      command_test_module "$@"
       ;;
+    times) record_test_times ;;
     processes)
       ensure_test_tools
       maven_shown verify -pl multi-jvm-tests -am -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \

@@ -67,7 +67,7 @@ assign_all_classes() {
 list_shard_jobs() {
   shard_values "$1" check | tr ' ' '\n'
   list_shard_entries |
-    awk -v shard="$1" '$1 == shard && $2 !~ /^(check|tools|may-skip)$/ && !seen[$2]++ { print $2 }'
+    awk -v shard="$1" '$1 == shard && $2 !~ /^(check|tools|reads|may-skip)$/ && !seen[$2]++ { print $2 }'
 }
 
 # A tool that cannot be installed is no error here: its tests are skipped, and the record says so.
@@ -84,18 +84,20 @@ install_shard_tools() {
   done
 }
 
-# Builds unless the last build for shards was of the sources with hash $1, and none was touched since.
+# Builds unless the last build for shards was of the same sources, and none was touched since.
 build_for_shards() {
-  local stamp=$WORK_DIR/shards.stamp
+  local stamp=$WORK_DIR/shards.stamp sources
   export FLOE_NO_BUILD=1
-  if [[ -f $stamp && $(<"$stamp") == "$1" ]] && ! has_sources_newer_than "$stamp"; then
+  sources=$(list_checksums | short_hash)
+  if [[ -f $stamp && $(<"$stamp") == "$sources" ]] && ! has_sources_newer_than "$stamp"; then
     return
   fi
   rm -f -- "$stamp"
-  printf '%s\n' "$1" >"$stamp.new"
+  printf '%s\n' "$sources" >"$stamp.new"
   TEST_LOGS=$WORK_DIR/test-logs/build
+  compile_for_tests
   # The shard that has the tests of `model` records their failures.
-  build_for_tests || true
+  prepare_for_tests <<<model || true
   mv -- "$stamp.new" "$stamp"
 }
 
@@ -126,10 +128,10 @@ list_failures() {
 # Runs shard $1 and records its result. Fails unless it passed.
 run_shard() {
   local shard=$1 sources commit began seconds outcome=passed failures skips
-  sources=$(hash_sources)
+  sources=$(hash_shards "$shard")
   commit=$(describe_commit)
   install_shard_tools "$shard"
-  build_for_shards "$sources"
+  build_for_shards
   TEST_LOGS=$WORK_DIR/test-logs/$shard
   rm -rf -- "$TEST_LOGS"
   printf '\n== shard %s\n' "$shard"
@@ -139,7 +141,7 @@ run_shard() {
   print_test_times
   failures=$(list_failures "$shard")
   skips=$(list_skips)
-  [[ $(hash_sources) == "$sources" ]] || skips+="${skips:+$'\n'}all: the sources changed during the run"
+  [[ $(hash_shards "$shard") == "$sources" ]] || skips+="${skips:+$'\n'}all: the sources changed during the run"
   if [[ -n $failures ]]; then
     outcome=failed
   elif [[ -n $skips ]] && grep -qvFf <(shard_values "$shard" may-skip) <<<"$skips"; then
@@ -159,12 +161,13 @@ run_shard() {
 
 # $1 is status, resume, full or default. The other arguments name shards; without any, all are meant.
 command_shards() {
-  local mode=$1 shard shards sources status=0
+  local mode=$1 shard shards status=0
   shift
   git -C "$CHECKOUT" rev-parse -q --verify HEAD >/dev/null 2>&1 ||
     fail "the full suite records its results by commit, so it needs git and a clone of the repository"
   for shard in "$@"; do require_shard "$shard"; done
   assign_all_classes >/dev/null || exit 1
+  check_read_paths
   shards=("$@")
   [[ $# -gt 0 ]] || mapfile -t shards < <(list_shards)
   if [[ $mode == status ]]; then
@@ -173,9 +176,8 @@ command_shards() {
   fi
   find_jdk
   lock_build
-  sources=$(hash_sources)
   for shard in "${shards[@]}"; do
-    [[ $mode == resume && $(recorded_outcome "$shard" "$sources") == passed ]] ||
+    [[ $mode == resume && $(recorded_outcome "$shard" "$(hash_shards "$shard")") == passed ]] ||
       run_shard "$shard" || status=1
   done
   printf '\n'

@@ -6,14 +6,10 @@
 TEST_LOGS=$WORK_DIR/test-logs/default
 
 # The lines of Maven's log that are shown: test classes, failures, printed results.
-readonly test_lines='^\[ERROR\] .|^\[WARNING\] (Tests run|.*\.java:)|^\[INFO\] Tests run:|^(RESULT|SKIPPED)|planted bugs were'
+test_lines='^\[ERROR\] .|^\[WARNING\] (Tests run|.*\.java:)|^\[INFO\] Tests run:|^(RESULT|SKIPPED)|planted bugs were'
 
 # Most tests wait more than they compute, so more jobs than cores run at a time.
 readonly test_jobs_at_once=3
-
-# These jobs start first, in this order, so that no long one is left to run alone at the end.
-readonly long_test_jobs=(checks compatibility multi-jvm-tests cli simulation http actors storage
-  gateway spec embedded consensus transport streams console schemas server format)
 
 # Runs a command as job $1: keeps its log, shows the lines that matter, and notes its outcome and time.
 run_logged() {
@@ -28,15 +24,11 @@ run_logged() {
   return "$status"
 }
 
-# Prints the names of all jobs of the default suite but that of `model`, the long ones first.
+# Prints the names of the modules' jobs, but for that of `model`.
 list_test_jobs() {
-  local module name
-  printf '%s\n' "${long_test_jobs[@]}"
+  local module
   while IFS= read -r module; do
-    name=${module##*/}
-    if [[ -d $CHECKOUT/$module/src/test/java && " model ${long_test_jobs[*]} " != *" $name "* ]]; then
-      printf '%s\n' "$name"
-    fi
+    [[ $module == */model || ! -d $CHECKOUT/$module/src/test/java ]] || printf '%s\n' "${module##*/}"
   done < <(list_module_directories)
 }
 
@@ -46,7 +38,8 @@ run_test_jobs() {
 }
 
 # Runs job $1 on what was last built. With `--shard NAME` next, it runs that shard's part of the job
-# in its long form. Other arguments go to Maven.
+# in its long form; with `--changed`, the part that `floe test --changed` has selected. Other arguments
+# go to Maven.
 run_test_job() {
   local job=$1 shard=''
   shift
@@ -55,6 +48,9 @@ run_test_job() {
     require_shard "$shard"
     TEST_LOGS=$WORK_DIR/test-logs/$shard
     set -- -Pfull "${@:3}"
+  elif [[ ${1:-} == --changed ]]; then
+    TEST_LOGS=$WORK_DIR/test-logs/changed
+    shift
   fi
   case $job in
     format) run_logged format check_format "$@" ;;
@@ -81,8 +77,9 @@ list_test_classes() (
   cd -- "$CHECKOUT/$1/src/test/java" && find . -name '*Test.java' | cut -c 3- | LC_ALL=C sort
 )
 
-# Runs the tests of module $1, or those of them that are in shard $2. Maven tests a module only after
-# those that it depends on, so each job has a Maven of its own that skips all other tests.
+# Runs the tests of module $1: those in shard $2, or those in the job's file `.selected`, or else all.
+# Maven tests a module only after those that it depends on, so each job has a Maven of its own that
+# skips all other tests.
 run_module_tests() {
   local module job shard=$2 classes processes status=0 goals=(surefire:test)
   module=$(module_directory "$1") || return
@@ -91,13 +88,15 @@ run_module_tests() {
   classes=$TEST_LOGS/$job.classes
   [[ -d $CHECKOUT/$module/src/test/java ]] || fail "the module $job has no tests"
   mkdir -p -- "$TEST_LOGS"
-  if [[ -z $shard ]]; then
+  if [[ -f $TEST_LOGS/$job.selected ]]; then
+    cp -- "$TEST_LOGS/$job.selected" "$classes"
+  elif [[ -z $shard ]]; then
     list_test_classes "$module" >"$classes"
   else
     assign_classes "$module" | awk -v shard="$shard" '$1 == shard { print $3 }' >"$classes"
     [[ -s $classes ]] || fail "the shard $shard has no test of the module $job"
   fi
-  processes=$(sed -n 's|.*/\(.*MultiJvmTest\)\.java$|\1|p' "$classes" | paste -s -d , -)
+  processes=$(sed -n 's|.*/\(.*MultiJvmTest\)\.java|\1|p' "$classes" | paste -s -d , -)
   [[ -z $processes ]] || goals+=(failsafe:integration-test failsafe:verify "-Dit.test=$processes"
     -Dfailsafe.failIfNoSpecifiedTests=false)
   rm -rf -- "$CHECKOUT/$module"/target/{surefire,failsafe}-reports
@@ -115,10 +114,10 @@ list_test_cases() {
   cat -- "$TEST_LOGS"/*.cases 2>/dev/null || true
 }
 
-print_test_times() {
-  printf '\n%-18s %-7s %7s %7s\n' job '' time CPU
-  sort -k 3,3nr "$TEST_LOGS"/*.time
-  printf '\nThe slowest classes:\n'
-  sed -n 's/.*Time elapsed: \([0-9,]*\).* s .*-- in io\.floe\.\(.*\)/\1 \2/p' "$TEST_LOGS"/*.log |
-    tr -d , | sort -nr | awk 'NR <= 20 { printf "%5d s  %s\n", $1, $2 }'
+# Prints the skipped tests with their reasons, and the number of tests with each outcome.
+print_test_counts() {
+  list_test_cases | awk -F '\t' '
+    $3 == "skipped" { printf "SKIPPED %s#%s: %s\n", $1, $2, $4 }
+    { count[$3]++ }
+    END { printf "%d passed, %d failed, %d skipped\n", count["passed"], count["failed"], count["skipped"] }'
 }

@@ -6,7 +6,8 @@
 readonly RESULTS_FILE=$CHECKOUT/tooling/checks/results.tsv
 
 # Everything but the docs and the record itself, as git's pathspecs.
-readonly tested_paths=(. ':!docs' ':!*.md' ':!tooling/checks/results.tsv' ':!tooling/checks/checked-commit')
+readonly tested_paths=(. ':!docs' ':!*.md' ':!tooling/checks/results.tsv' ':!tooling/checks/checked-commit'
+  ':!tooling/checks/job-times.tsv')
 
 # Prints the sources' names, each ended by a NUL. A file counts before it is added to git.
 list_sources() (
@@ -18,10 +19,14 @@ list_sources() (
     done
 )
 
-hash_sources() (
+list_checksums() (
   cd -- "$CHECKOUT" || exit
-  list_sources | xargs -0 sha256sum -- | sha256sum | cut -c 1-12
+  list_sources | xargs -0 sha256sum --
 )
+
+short_hash() {
+  sha256sum | cut -c 1-12
+}
 
 has_sources_newer_than() {
   local file
@@ -74,15 +79,20 @@ check_checked_commit() {
   return 1
 }
 
-# Prints the state of the named shards. Fails unless each has passed on the current sources.
+# Prints the state of the named shards. Fails unless each has passed on its current sources.
 print_status() {
-  list_results | awk -F '\t' -v names="$*" -v sources="$(hash_sources)" '
+  list_results | awk -F '\t' -v names="$*" -v hashes="$(hash_shards "$@" | paste -s -d ' ' -)" '
+    BEGIN {
+      count = split(names, shards, " ")
+      split(hashes, hash, " ")
+      for (i = 1; i <= count; i++) sources[shards[i]] = hash[i]
+    }
     function itemize(prefix, list,   items, count, i, text) {
       count = list == "-" ? 0 : split(list, items, / \| /)
       for (i = 1; i <= count; i++) text = text "  " prefix ": " items[i] "\n"
       return text
     }
-    { is_current = $4 "" == sources "" }
+    { is_current = $4 "" == sources[$2] "" }
     is_current || !($2 in current) { last[$2] = $0 }
     is_current { current[$2] = 1 }
     is_current && $5 == "failed" { failures[$2] = failures[$2] itemize($2 ", " $1, $8) }
@@ -90,7 +100,6 @@ print_status() {
     END {
       format = "%-22s %-18s %7s %6s  %-11s %s\n"
       printf format, "shard", "state", "time", "tests", "commit", "date"
-      count = split(names, shards, " ")
       for (i = 1; i <= count; i++) {
         shard = shards[i]
         if (!(shard in last)) { printf "%-22s missing\n", shard; continue }
@@ -104,7 +113,7 @@ print_status() {
       }
       if (skipped != "") printf "\nSkipped:\n%s", skipped
       if (failed != "") printf "\nFailed on these sources, even if a later run passed:\n%s", failed
-      printf "\n%d of %d shards have passed on the sources %s.\n", passed, count, sources
+      printf "\n%d of %d shards have passed on their current sources.\n", passed, count
       if (failed_earlier) printf "Failed runs on other sources: %d, in tooling/checks/results.tsv.\n", failed_earlier
       exit passed != count
     }'

@@ -74,6 +74,10 @@ final class LauncherScriptTest {
     fakes = directory.resolve("fakes");
     source = write("checkout/cli/src/main/java/Floe.java", "class Floe {}");
     write("checkout/pom.xml", Files.readString(Launcher.home().resolve("pom.xml")));
+    write("checkout/storage/src/test/java/OneTest.java", "");
+    write("checkout/libraries/client/src/test/java/OneTest.java", "");
+    String awk = "tooling/checks/test-cases.awk";
+    write("checkout/" + awk, Files.readString(Launcher.home().resolve(awk)));
     StringBuilder all = new StringBuilder();
     for (Path file : scripts()) {
       String script = Files.readString(file);
@@ -394,8 +398,6 @@ final class LauncherScriptTest {
       Files.createDirectories(root.resolve(module + "/src/test/java"));
     }
     Map<String, String> environment = Map.of("JAVA_HOME", jdk.toString(), "FLOE_NO_INSTALL", "1");
-    String awk = "tooling/checks/test-cases.awk";
-    write("checkout/" + awk, Files.readString(Launcher.home().resolve(awk)));
     write("checkout/tooling/checks/required-tests.txt", "# None.\n");
     write("checkout/tooling/checks/checked-commit", "abc\n");
     write("checkout/tooling/checks/results.tsv", "header\ntoday\tlint\tabc\t123\tpassed\n");
@@ -431,7 +433,7 @@ final class LauncherScriptTest {
     assertThat(floe("dev", "test", "libraries/client/").exitCode()).isZero();
     Result unknown = floe("dev", "test", "clients");
 
-    assertThat(noted("builds")).hasSize(2).allMatch(call -> call.contains("-pl libraries/client "));
+    assertThat(noted("builds")).hasSize(4).allMatch(call -> call.contains("-pl libraries/client "));
     assertThat(unknown.exitCode()).isEqualTo(1);
     assertThat(unknown.err()).startsWith("floe: there is no module 'clients'").contains("base/api");
   }
@@ -483,7 +485,7 @@ final class LauncherScriptTest {
     assertThat(test.result().exitCode()).isZero();
     assertThat(build.result().exitCode()).isEqualTo(7);
     assertThat(format.result().exitCode()).isZero();
-    assertThat(builds()).isEqualTo(3);
+    assertThat(builds()).isEqualTo(4);
   }
 
   /// Tests start nodes by the script, while the build that runs them goes on.
@@ -494,7 +496,7 @@ final class LauncherScriptTest {
     assertThat(floe("dev", "test", "storage").exitCode()).isZero();
 
     assertThat(noted("tested")).singleElement().asString().endsWith("io.floe.cli.Floe topic list");
-    assertThat(builds()).isEqualTo(1);
+    assertThat(builds()).isEqualTo(2);
   }
 
   @Test

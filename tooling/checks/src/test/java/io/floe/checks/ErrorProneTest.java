@@ -64,7 +64,7 @@ final class ErrorProneTest {
         .results()
         .map(module -> module.group(1))
         .filter(module -> Files.isDirectory(ROOT.resolve(module).resolve("src")))
-        .filter(module -> only == null || only.equals(module));
+        .filter(module -> only == null || List.of(only.split(",", -1)).contains(module));
   }
 
   @ParameterizedTest

@@ -11,8 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A git repository with the real scripts and two small modules. Its Maven only notes its
-/// arguments, and copies the report and exit code that the test has prepared for a module.
+/// A git repository with the real scripts and a few small modules, of which `storage` depends on
+/// `model`. Its Maven only notes its arguments, and copies the report and exit code that the test
+/// has prepared for a module.
 final class FakeCheckout {
   static final Path REAL = Path.of(System.getProperty("floe.root"));
 
@@ -27,7 +28,14 @@ final class FakeCheckout {
       [ ! -f "target/$module.sh" ] || . "./target/$module.sh"
       """;
 
-  record Result(int exitCode, String output) {}
+  record Result(int exitCode, String output) {
+    void assertEnds(int expectedCode, String... patterns) {
+      assertThat(exitCode).as(output).isEqualTo(expectedCode);
+      for (String pattern : patterns) {
+        assertThat(output).containsPattern(pattern);
+      }
+    }
+  }
 
   private final Path root;
 
@@ -41,15 +49,32 @@ final class FakeCheckout {
     String awk = "tooling/checks/test-cases.awk";
     write(awk, Files.readString(REAL.resolve(awk)));
     write("tooling/checks/shards.txt", shards);
-    write("pom.xml", "<module>model</module>\n<module>storage</module>\n");
+    write("pom.xml", "");
     write(".gitignore", "target/\n");
     program("target/bin/mvn", MAVEN);
-    for (String module : List.of("model", "storage")) {
-      write(module + "/src/test/java/io/OneTest.java", "");
-      report(module, "");
-    }
-    git("init", "-q");
+    addModule("model", "");
+    addModule("storage", dependency("model", "compile"));
+    git("init", "-q", "-b", "main");
     commit();
+  }
+
+  /// Adds a module with a passing `OneTest`.
+  void addModule(String name, String dependencies) throws IOException {
+    write("pom.xml", Files.readString(root.resolve("pom.xml")) + "<module>" + name + "</module>\n");
+    write(name + "/pom.xml", "<artifactId>floe-" + name + "</artifactId>\n" + dependencies);
+    write(name + "/src/test/java/io/OneTest.java", "");
+    report(name, "");
+  }
+
+  static String dependency(String module, String scope) {
+    return "<artifactId>floe-%s</artifactId><scope>%s</scope>\n".formatted(module, scope);
+  }
+
+  /// The arguments of each Maven run since the last call.
+  List<String> takeBuilds() throws IOException {
+    List<String> builds = lines("target/builds");
+    write("target/builds", "");
+    return builds;
   }
 
   /// Makes the module's only test end with this element of a report, or pass if it is empty.
@@ -82,7 +107,7 @@ final class FakeCheckout {
     return git("rev-parse", "--short=10", "HEAD").strip();
   }
 
-  private String git(String... arguments) throws IOException, InterruptedException {
+  String git(String... arguments) throws IOException, InterruptedException {
     Result result = run(root, "git", arguments);
     assertThat(result.exitCode()).as(result.output()).isZero();
     return result.output();

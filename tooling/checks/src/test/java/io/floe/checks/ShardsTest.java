@@ -31,11 +31,8 @@ final class ShardsTest {
     checkout = new FakeCheckout(directory, SHARDS);
   }
 
-  private void assertEnds(Result result, int exitCode, String... patterns) {
-    assertThat(result.exitCode()).as(result.output()).isEqualTo(exitCode);
-    for (String pattern : patterns) {
-      assertThat(result.output()).containsPattern(pattern);
-    }
+  private static void assertEnds(Result result, int exitCode, String... patterns) {
+    result.assertEnds(exitCode, patterns);
   }
 
   private long calls(String text) throws Exception {
@@ -96,7 +93,7 @@ final class ShardsTest {
 
     checkout.write("storage/src/main/java/New.java", "");
 
-    assertEnds(checkout.floe("test", "--status"), 1, "disk +stale \\(passed\\)", "0 of 2");
+    assertEnds(checkout.floe("test", "--status"), 1, "disk +stale \\(passed\\)", "1 of 2");
     assertEnds(checkout.floe("test", "--resume"), 0, "disk +passed .* [0-9a-f]{10}\\+ ");
     assertThat(calls("verify -T")).isEqualTo(2);
   }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import java.util.zip.ZipFile;
 
 /// The recordings of one release: a directory in `tooling/compatibility/releases`.
 record Release(Path directory) {
@@ -30,6 +31,24 @@ record Release(Path directory) {
   /// The default suite has every release. The full suite adds the format versions between them.
   static List<Release> forThisSuite() throws IOException {
     return Boolean.getBoolean("floe.test.full") ? all() : withInterfaces();
+  }
+
+  /// The release whose data was written last.
+  static Release newest() throws IOException {
+    List<Release> releases = withInterfaces();
+    Release newest = releases.getFirst();
+    for (Release release : releases) {
+      if (release.recordedMillis() > newest.recordedMillis()) {
+        newest = release;
+      }
+    }
+    return newest;
+  }
+
+  private long recordedMillis() throws IOException {
+    try (ZipFile fixture = new ZipFile(file(RecordRelease.ONE_NODE).toFile())) {
+      return fixture.entries().nextElement().getTime();
+    }
   }
 
   /// Those of [#forThisSuite] that have this recording: at least one.

@@ -7,8 +7,10 @@ import static io.floe.compatibility.Fixture.select;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -17,8 +19,19 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class StoredNodeTest {
   @TempDir private Path directory;
 
+  static List<Release> olderReleases() throws IOException {
+    Release newest = Release.newest();
+    return Release.forThisSuite().stream().filter(release -> !release.equals(newest)).toList();
+  }
+
+  /// A test of its own, so that the smoke set can name it.
+  @Test
+  void opensOneNodeOfTheNewestRelease() throws Exception {
+    opensOneNode(Release.newest());
+  }
+
   @ParameterizedTest
-  @MethodSource(Release.FOR_THIS_SUITE)
+  @MethodSource("olderReleases")
   void opensOneNode(Release release) throws Exception {
     StoredCluster cluster = new StoredCluster(release.file(RecordRelease.ONE_NODE), directory);
     try (FloeProcess node = StoredCluster.startOneNode(directory)) {
