@@ -19,6 +19,7 @@ import io.floe.storage.TestLogging;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.testsupport.Waits;
 import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.ForwardingIo;
 import io.floe.testsupport.disk.PowerLoss;
@@ -71,10 +72,11 @@ class GroupedSealsTest {
     }
 
     /// Blocks the maintenance thread at the end of a fence.
-    void hold(SegmentStore store) throws InterruptedException {
+    void hold(SegmentStore store) {
       isHolding = true;
-      var _ = store.fence(List.of(fenceOf(99)));
-      held.acquire();
+      var fenced = store.fence(List.of(fenceOf(99))).toCompletableFuture();
+      Waits.await().until(() -> held.availablePermits() > 0 || fenced.isDone());
+      assertThat(held.tryAcquire()).as("the fence syncs its directory").isTrue();
     }
 
     void release() {
