@@ -251,7 +251,7 @@ final class AdminToolsMultiJvmTest {
                   .ok()
                   .out())
           .contains("Successfully started partition reassignment for few-0");
-      awaitCopies(admin, "few", 3);
+      awaitReplicas(admin, "few", 3);
       tool(
               bootstrap,
               TOOLS + "reassign.ReassignPartitionsCommand",
@@ -260,16 +260,16 @@ final class AdminToolsMultiJvmTest {
               plan.toString())
           .ok();
       Commands.floe("", "topic", "alter", "few", "--replicas", "1", "--bootstrap", bootstrap).ok();
-      awaitCopies(admin, "few", 1);
+      awaitReplicas(admin, "few", 1);
       admin.deleteTopics(List.of("few")).all().get();
     } finally {
       Files.delete(plan);
     }
   }
 
-  private static void awaitCopies(Admin admin, String topic, int wished) {
+  private static void awaitReplicas(Admin admin, String topic, int count) {
     Waits.awaitSlowly(Duration.ofMinutes(1))
-        .alias("copies of " + topic)
+        .alias("replicas of " + topic)
         .until(
             () ->
                 Objects.requireNonNull(
@@ -277,7 +277,7 @@ final class AdminToolsMultiJvmTest {
                     .partitions()
                     .getFirst()
                     .isr(),
-            isr -> isr.size() == wished);
+            isr -> isr.size() == count);
   }
 
   /// By Kafka's tool, and by librdkafka, which shares no code with it.
