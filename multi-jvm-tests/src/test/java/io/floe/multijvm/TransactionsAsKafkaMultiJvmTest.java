@@ -9,10 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -67,21 +63,15 @@ final class TransactionsAsKafkaMultiJvmTest {
     }
   }
 
+  /// Runs one script at a time. Kafka verifies concurrent appends with one request to their
+  /// coordinator, and chooses the error codes of all by the Produce version of the first.
   private static List<String> run(String address, List<String> scripts) throws Exception {
     List<String> names = IntStream.range(0, scripts.size()).mapToObj(i -> "script-" + i).toList();
     createTopics(address, names);
-    List<Callable<List<String>>> runs = new ArrayList<>();
-    for (int i = 0; i < scripts.size(); i++) {
-      String name = names.get(i);
-      String script = scripts.get(i);
-      runs.add(
-          () -> run(address, name, script).stream().map(step -> script + ": " + step).toList());
-    }
     List<String> outcomes = new ArrayList<>();
-    try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
-      for (Future<List<String>> run : threads.invokeAll(runs)) {
-        outcomes.addAll(run.get());
-      }
+    for (int i = 0; i < scripts.size(); i++) {
+      String script = scripts.get(i);
+      run(address, names.get(i), script).forEach(step -> outcomes.add(script + ": " + step));
     }
     return outcomes;
   }
