@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /// Deletes segments. The data file goes last, to the pool or for good, once no reader holds it.
@@ -35,6 +36,9 @@ final class SegmentDeleter {
 
   /// Deletions that began and failed. Recovery may undo them, so they must not be reported as done.
   private final Set<SegmentId> halfDeleted = new HashSet<>();
+
+  /// Deleted segments whose descriptor is still in the file of the [NewSegmentTable].
+  private final Set<SegmentId> stillDescribed = new HashSet<>();
 
   /// Deleted segments whose data file a reader still holds.
   private final Set<SegmentId> pinned = new HashSet<>();
@@ -111,6 +115,12 @@ final class SegmentDeleter {
   void pruneTables() throws StoreException {
     fences.prune();
     newSegments.prune();
+    for (SegmentId id : List.copyOf(stillDescribed)) {
+      if (!newSegments.isSaved(id)) {
+        stillDescribed.remove(id);
+        held.endRemoval(id);
+      }
+    }
   }
 
   private void removeFiles(StoredSegment segment) throws StoreException, IOException {
@@ -122,7 +132,7 @@ final class SegmentDeleter {
         (tail != null && tail.isRecorded())
             || (recovered != null && recovered.isRecorded())
             || segment.isSealed();
-    held.remove(id);
+    held.beginRemoval(id);
     halfDeleted.add(id);
     if (isRecorded) {
       // First, or recovery would find a journal record without its bytes and report damage.
@@ -132,6 +142,11 @@ final class SegmentDeleter {
       closer.discard(tail);
     }
     deleteFiles(segment);
+    if (newSegments.isSaved(id)) {
+      stillDescribed.add(id);
+    } else {
+      held.endRemoval(id);
+    }
     halfDeleted.remove(id);
     marks.clearIfSpace(id);
     fences.remove(id);

@@ -147,9 +147,19 @@ public final class HeldSegments {
     unsealed.remove(id);
   }
 
-  public synchronized void remove(SegmentId id) {
+  /// Removes a segment. If it is unsealed, the journal carries its release until [#endRemoval].
+  public synchronized void beginRemoval(SegmentId id) {
     stored.remove(id);
-    forgetTail(id);
+    tails.remove(id);
+    recovered.remove(id);
+    unsealed.computeIfPresent(id, (_, carried) -> new ReleasedSegment(carried.spec()));
+  }
+
+  /// The segment's descriptor is durably gone. A new segment with its id is left alone.
+  public synchronized void endRemoval(SegmentId id) {
+    if (unsealed.get(id) instanceof ReleasedSegment) {
+      unsealed.remove(id);
+    }
   }
 
   /// A sealed copy takes the place of whatever was there. Returns what readers saw before.

@@ -11,6 +11,7 @@ public interface Journaled {
   /// A copy of the index of the synced bytes; empty if the segment is damaged.
   SparseIndex syncedIndex();
 
-  /// Puts a record of the durable end without an image, or nothing if no byte is durable yet.
+  /// Puts a record of the durable end without an image, nothing if no byte is durable yet, or the
+  /// release of a segment that is being deleted.
   void putCarried(ByteBuffer target);
 }

@@ -301,6 +301,25 @@ class SealedSegmentTest {
   }
 
   @Test
+  void anUnfinishedDeletionIsFinishedAfterTheJournalHasSwitchedFiles() throws Exception {
+    Path obstacle = file(".deleted").resolve("in the way");
+    try (SegmentStore store = open()) {
+      TestLog.open(store, TestLog.spec(1)).appendOneByOne(3, 200);
+      Files.createDirectories(obstacle);
+      assertThat(store.delete(SEGMENT).toCompletableFuture())
+          .failsWithin(java.time.Duration.ofSeconds(60));
+      // Each append takes a block, and a journal file has 16.
+      TestLog.open(store, TestLog.spec(2)).appendOneByOne(40, 200);
+    }
+    Files.delete(obstacle);
+    Files.delete(file(".deleted"));
+    try (SegmentStore store = open()) {
+      assertThat(store.segments()).containsExactly(new SegmentId(2));
+    }
+    assertThat(namesOf(directory.resolve("segments/00"))).noneMatch(name -> name.startsWith("1."));
+  }
+
+  @Test
   void refusesToBeMadeAgainAroundSegments() throws Exception {
     makeSealed(5);
     Files.delete(directory.resolve("store.meta"));

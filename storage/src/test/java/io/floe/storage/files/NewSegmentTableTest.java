@@ -19,8 +19,10 @@ import io.floe.storage.format.NewSegments;
 import io.floe.storage.format.StoreLayout;
 import io.floe.storage.format.StoreMeta;
 import io.floe.storage.format.TailJournal;
+import io.floe.storage.io.Errno;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.io.channel.FileChannelIo;
+import io.floe.testsupport.disk.Fault;
 import io.floe.testsupport.disk.FaultyIo;
 import io.floe.testsupport.disk.PowerLoss;
 import java.io.IOException;
@@ -148,6 +150,28 @@ class NewSegmentTableTest {
               .hasSize(1);
           TestLog.open(store, TestLog.spec(3)).appendOneByOne(300, 10);
         });
+
+    try (SegmentStore store = reopen()) {
+      assertThat(store.holds(ID)).isFalse();
+    }
+  }
+
+  @Test
+  void aDeletedSegmentThatAFullDiskKeepsInTheTableDoesNotComeBack() throws Exception {
+    FaultyIo io = FaultyIo.around(FileChannelIo.create(16), directory.resolve("attic"), 1);
+    try (SegmentStore store = open(io, JournalFormat.WRITE_AHEAD)) {
+      TestLog other = TestLog.open(store, TestLog.spec(2));
+      other.appendOneByOne(1, 100);
+      TestLog.open(store, TestLog.spec(1)).appendOneByOne(1, 100);
+      Path table = StoreLayout.temporary(layout().newSegments());
+      io.add(Fault.failIf(transfer -> transfer.path().equals(table), Errno.ENOSPC));
+      store.delete(ID).toCompletableFuture().get();
+      other.appendOneByOne(300, 10);
+      io.cutPower();
+    }
+    io.applyPowerLoss(PowerLoss.everythingUnsynced());
+    assertThat(NewSegments.decode(Files.readAllBytes(layout().newSegments()), "").descriptors())
+        .hasSize(2);
 
     try (SegmentStore store = reopen()) {
       assertThat(store.holds(ID)).isFalse();
