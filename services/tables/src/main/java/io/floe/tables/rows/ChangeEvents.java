@@ -16,8 +16,12 @@ import org.jspecify.annotations.Nullable;
 final class ChangeEvents {
   private ChangeEvents() {}
 
-  /// The row after the change, or null if it was deleted. Errors: [InvalidValue].
-  static @Nullable Shaped after(Shaped event, ValueBudget budget) {
+  /// @param after the row after the change; null unless the kind is `VALUE`
+  /// @param micros see [Row#eventMicros]
+  record Event(Row.Kind kind, @Nullable Shaped after, long micros) {}
+
+  /// Errors: [InvalidValue].
+  static Event read(Shaped event, ValueBudget budget) {
     Shape shape = event.shape().decoded();
     Object value = event.shape().decode(event.value(), budget);
     Shaped op = field(shape, value, "op");
@@ -27,20 +31,21 @@ final class ChangeEvents {
       throw new InvalidValue("it is not a Debezium change event, because it has no op");
     }
     String operation = text.toString();
+    Object time = field(shape, value, "ts_us").value();
+    long micros =
+        time instanceof JsonNode node ? node.asLong() : time instanceof Long number ? number : 0;
     return switch (operation) {
       case "c", "r", "u" -> {
         Shaped after = field(shape, value, "after");
         if (after.value() == null) {
           throw new InvalidValue("its op is " + operation + ", but it has no after");
         }
-        yield after;
+        yield new Event(Row.Kind.VALUE, after, micros);
       }
-      case "d" -> null;
-      case "t" ->
-          throw new InvalidValue(
-              "the source table was truncated (op t), which removes no rows from this table");
+      case "d" -> new Event(Row.Kind.DELETE, null, micros);
+      case "t" -> new Event(Row.Kind.TRUNCATE, null, micros);
       default ->
-          throw new InvalidValue("its op " + Messages.brief(operation) + " is not c, r, u or d");
+          throw new InvalidValue("its op " + Messages.brief(operation) + " is not c, r, u, d or t");
     };
   }
 

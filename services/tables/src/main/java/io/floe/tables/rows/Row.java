@@ -5,12 +5,15 @@ import org.apache.iceberg.StructLike;
 /// What a record means for its table.
 ///
 /// @param values in Iceberg's internal representation
-public record Row(Kind kind, StructLike values) {
+/// @param eventMicros when Debezium processed the change; 0 if that is unknown
+public record Row(Kind kind, StructLike values, long eventMicros) {
   public enum Kind {
     VALUE,
     /// A bad record, with its bytes and the reason. It replaces its key's row, if it has a key.
     ERROR,
     /// The removal of a key's row. It is not written.
-    DELETE
+    DELETE,
+    /// The removal of all earlier rows. It is not written.
+    TRUNCATE
   }
 }

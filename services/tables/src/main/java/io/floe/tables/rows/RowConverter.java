@@ -53,6 +53,9 @@ public final class RowConverter {
   private Schema schema;
   private int lastColumnId;
 
+  /// Of the record that is being converted.
+  private long eventMicros;
+
   /// 0, 1, 2 and so on, for each column. Empty before the first record.
   private int[] indexes = {};
 
@@ -124,10 +127,16 @@ public final class RowConverter {
   }
 
   private Row convertValue(RecordCursor record) {
+    eventMicros = 0;
     ValueBudget budget = new ValueBudget(record.valueSize());
     Shaped shaped = reader.read(record, budget);
     if (shaped != null && mode == TableMode.DEBEZIUM) {
-      shaped = ChangeEvents.after(shaped, budget);
+      ChangeEvents.Event event = ChangeEvents.read(shaped, budget);
+      eventMicros = event.micros();
+      if (event.kind() == Row.Kind.TRUNCATE) {
+        return empty(Row.Kind.TRUNCATE);
+      }
+      shaped = event.after();
     }
     if (mode.isKeyed() && !record.hasKey()) {
       throw new InvalidValue("it has no key, which floe.table=" + mode.setting() + " requires");
@@ -182,11 +191,11 @@ public final class RowConverter {
       values[i] = fields.get(i, Object.class);
     }
     values[jsonAt] = json;
-    return new Row(Row.Kind.VALUE, new Struct(values, indexes));
+    return new Row(Row.Kind.VALUE, new Struct(values, indexes), eventMicros);
   }
 
   private Row empty(Row.Kind kind) {
-    return new Row(kind, new Struct(new Object[indexes.length], indexes));
+    return new Row(kind, new Struct(new Object[indexes.length], indexes), eventMicros);
   }
 
   private List<Struct> headers(RecordCursor record) {

@@ -22,6 +22,7 @@ import io.floe.schemas.format.ValueBudget;
 import io.floe.schemas.shape.ConnectShapes;
 import io.floe.schemas.shape.Conversions;
 import io.floe.schemas.shape.JsonTrees;
+import io.floe.schemas.shape.JsonValues;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,9 +81,7 @@ final class ValueReader {
       return null;
     }
     if (frame.readValue(record)) {
-      Found found = find(frame.hasGuid() ? frame.guid() : frame.id());
-      schemaId = found.id();
-      return found.reader().read(frame.payload(found.format()), budget);
+      return read(frame, budget);
     }
     if (frame.isInHeader()) {
       throw new InvalidValue(frame.problem());
@@ -90,6 +89,27 @@ final class ValueReader {
     byte[] bytes = new byte[record.valueSize()];
     record.buffer().get(record.valuePosition(), bytes);
     return json(bytes, budget);
+  }
+
+  /// Reads a key or value that names its schema.
+  Shaped read(SchemaFrame named, ValueBudget budget) {
+    Found found = find(named.hasGuid() ? named.guid() : named.id());
+    schemaId = found.id();
+    return found.reader().read(named.payload(found.format()), budget);
+  }
+
+  SchemaFormat format(int id) {
+    return find(id).format();
+  }
+
+  /// Reads a key that is JSON, with or without Connect's envelope.
+  Shaped jsonKey(byte[] bytes, ValueBudget budget) {
+    String text = Conversions.utf8(bytes, 0, bytes.length);
+    Envelope envelope = Envelope.split(text, lastEmbedded);
+    Shape shape = envelope == null ? PLAIN : embedded(envelope.schema());
+    return envelope == null || shape.equals(PLAIN)
+        ? new Shaped(Scalar.JSON, JsonTrees.parse(text, budget))
+        : new Shaped(shape, JsonValues.orNull(JsonTrees.parse(envelope.payload(), budget)));
   }
 
   /// The id of the schema that the last read used, or 0.

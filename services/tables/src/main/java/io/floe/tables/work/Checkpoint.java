@@ -5,6 +5,7 @@ import io.floe.tables.catalog.TableLayout;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.iceberg.Snapshot;
@@ -16,16 +17,22 @@ import org.apache.iceberg.TableMetadata;
 /// @param offsets by partition, the first one that is not in the table
 /// @param skippedOffsets how many an operator has given up
 /// @param retainedFromDay the table's retention has dropped days before this one
-record Checkpoint(List<Long> offsets, long errorRows, long skippedOffsets, long retainedFromDay) {
+record Checkpoint(
+    List<Long> offsets,
+    long errorRows,
+    long skippedOffsets,
+    long retainedFromDay,
+    ChangeOrder order) {
   private static final String OFFSETS = "floe.offsets";
   private static final String ERROR_ROWS = "floe.error-rows";
   private static final String SKIPPED = "floe.skipped-offsets";
   private static final String RETAINED = "floe.retained-from-day";
+  private static final String SEQUENCE_NUMBER = "floe.sequence-number";
 
   static Checkpoint of(TableRecord table, TableMetadata metadata) {
     Snapshot snapshot = metadata.currentSnapshot();
     if (snapshot == null && table.metadataLocation().isEmpty()) {
-      return new Checkpoint(table.offsets(), 0, 0, 0);
+      return new Checkpoint(table.offsets(), 0, 0, 0, ChangeOrder.NONE);
     }
     while (snapshot != null) {
       if (snapshot.summary().containsKey(OFFSETS)) {
@@ -34,12 +41,38 @@ record Checkpoint(List<Long> offsets, long errorRows, long skippedOffsets, long 
       if (snapshot.parentId() == null) {
         break;
       }
-      snapshot = metadata.snapshot(snapshot.parentId());
-      if (snapshot == null) {
+      Snapshot parent = metadata.snapshot(snapshot.parentId());
+      if (parent == null) {
+        requireAfterLastCommit(snapshot, metadata);
         return parse(table, metadata.properties());
       }
+      snapshot = parent;
     }
     throw TableLayout.changed("another engine has replaced its contents");
+  }
+
+  /// A rollback leaves the table's properties as they are, so they describe only a snapshot that
+  /// follows Floe's last commit.
+  private static void requireAfterLastCommit(Snapshot oldest, TableMetadata metadata) {
+    String last = metadata.properties().getOrDefault(SEQUENCE_NUMBER, "0");
+    if (!last.matches("\\d{1,18}")) {
+      throw TableLayout.changed("its floe.* properties were changed");
+    }
+    // Release 0.4.0 does not set the property.
+    if (Long.parseLong(last) > oldest.sequenceNumber()
+        || metadata.snapshots().stream()
+            .anyMatch(
+                each ->
+                    each.summary().containsKey(OFFSETS)
+                        && each.sequenceNumber() > oldest.sequenceNumber())) {
+      throw TableLayout.changed(
+          "it was rolled back to another engine's snapshot, whose offsets have expired");
+    }
+  }
+
+  /// The table property that says which commit the others describe.
+  static Map<String, String> commitAfter(TableMetadata base) {
+    return Map.of(SEQUENCE_NUMBER, Long.toString(base.nextSequenceNumber()));
   }
 
   /// The record knows where the partitions start that were added since.
@@ -53,22 +86,26 @@ record Checkpoint(List<Long> offsets, long errorRows, long skippedOffsets, long 
               .toList(),
           Long.parseLong(values.getOrDefault(ERROR_ROWS, "")),
           Long.parseLong(values.getOrDefault(SKIPPED, "")),
-          Long.parseLong(values.getOrDefault(RETAINED, "")));
+          Long.parseLong(values.getOrDefault(RETAINED, "")),
+          ChangeOrder.parse(values));
     } catch (NumberFormatException _) {
       throw TableLayout.changed("its floe.* properties were changed");
     }
   }
 
   Map<String, String> properties() {
-    return Map.of(
-        OFFSETS,
-        offsets.stream().map(String::valueOf).collect(Collectors.joining(",")),
-        ERROR_ROWS,
-        Long.toString(errorRows),
-        SKIPPED,
-        Long.toString(skippedOffsets),
-        RETAINED,
-        Long.toString(retainedFromDay));
+    Map<String, String> properties = new TreeMap<>(order.properties());
+    properties.putAll(
+        Map.of(
+            OFFSETS,
+            offsets.stream().map(String::valueOf).collect(Collectors.joining(",")),
+            ERROR_ROWS,
+            Long.toString(errorRows),
+            SKIPPED,
+            Long.toString(skippedOffsets),
+            RETAINED,
+            Long.toString(retainedFromDay)));
+    return properties;
   }
 
   /// The offsets of at least so many partitions. One that was added starts at 0.
@@ -83,10 +120,16 @@ record Checkpoint(List<Long> offsets, long errorRows, long skippedOffsets, long 
         Arrays.stream(reached).boxed().toList(),
         errorRows + moreErrorRows,
         skippedOffsets + moreSkipped,
-        retainedFromDay);
+        retainedFromDay,
+        order);
+  }
+
+  Checkpoint with(ChangeOrder next) {
+    return new Checkpoint(offsets, errorRows, skippedOffsets, retainedFromDay, next);
   }
 
   Checkpoint retainedFrom(long day) {
-    return new Checkpoint(offsets, errorRows, skippedOffsets, Math.max(retainedFromDay, day));
+    return new Checkpoint(
+        offsets, errorRows, skippedOffsets, Math.max(retainedFromDay, day), order);
   }
 }

@@ -5,20 +5,32 @@ import io.floe.model.PartitionId;
 import io.floe.tables.host.CommittedRecords;
 import io.floe.tables.host.TableFailures;
 import io.floe.tables.host.TableHost;
-import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.stream.IntStream;
 import org.apache.iceberg.SnapshotUpdate;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the records after a table's offsets, and commits their rows.
 ///
-/// Partitions take turns. One that cannot be read keeps its offset, and the others go on.
+/// Partitions take turns; in a keyed table the one with the oldest records goes first. One that
+/// cannot be read keeps its offset, and the others go on.
 final class Round {
+  /// The records, of all partitions, that are read again for their deletions.
+  private static final int RECALLED_MAX = 200_000;
+
+  private record Turn(int partition, long millis, long number) {}
+
   private final TableVersion table;
   private final List<Long> ends;
   private final long[] offsets;
+
+  /// The timestamp of the last record that was read from each partition.
+  private final long[] reachedMillis;
+
   private final RowSink sink;
   private long leftBytes;
   private int nextPartition;
@@ -29,6 +41,8 @@ final class Round {
     this.table = table;
     this.ends = ends;
     offsets = table.checkpoint.offsets(ends.size());
+    reachedMillis = new long[ends.size()];
+    Arrays.fill(reachedMillis, Long.MIN_VALUE);
     sink = table.record.mode().isKeyed() ? new UpsertSink(table) : new AppendSink(table);
     leftBytes = budgetBytes;
     nextPartition = firstPartition;
@@ -42,23 +56,67 @@ final class Round {
       return false;
     }
     SnapshotUpdate<?> update = sink.finish();
-    table.commit(update, table.checkpoint.advanced(offsets, sink.errorRows, 0));
+    Checkpoint next = table.checkpoint.advanced(offsets, sink.errorRows, 0);
+    table.commit(
+        update, sink instanceof UpsertSink keyed ? next.with(keyed.order(unreadMillis())) : next);
     return true;
   }
 
+  /// The timestamp from which on records are unread. A single partition needs no such order.
+  private long unreadMillis() {
+    return IntStream.range(0, ends.size() > 1 ? ends.size() : 0)
+        .filter(each -> ends.get(each) == TableHost.UNKNOWN_END || offsets[each] < ends.get(each))
+        .mapToLong(each -> reachedMillis[each])
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  /// Reads the deletions again that may concern a key which has moved between partitions.
+  private void recall(UpsertSink keyed, CommittedRecords records, int partition, long from) {
+    long end = partition >= 0 && partition < ends.size() ? offsets[partition] : 0;
+    long offset = Math.max(Math.max(0, from), end - RECALLED_MAX / ends.size());
+    while (offset < end) {
+      CommittedRecords.Reached reached =
+          records.read(
+              new PartitionId(table.record.topic(), partition),
+              offset,
+              end,
+              record -> {
+                keyed.recall(partition, record);
+                return true;
+              });
+      offset =
+          switch (reached.obstacle()) {
+            case null -> reached.nextOffset();
+            case TableHost.Lost lost -> lost.nextOffset();
+            default -> end;
+          };
+    }
+  }
+
   private void read() {
-    Queue<Integer> turns = new ArrayDeque<>();
+    boolean isKeyed = table.record.mode().isKeyed();
+    Queue<Turn> turns =
+        new PriorityQueue<>(Comparator.comparingLong(Turn::millis).thenComparingLong(Turn::number));
+    long number = 0;
     for (int i = 0; i < ends.size(); i++) {
       int partition = (nextPartition + i) % ends.size();
       if (ends.get(partition) == TableHost.UNKNOWN_END) {
         note(partition, new TableHost.Unavailable("no leader answers"));
       } else if (offsets[partition] < ends.get(partition)) {
-        turns.add(partition);
+        turns.add(new Turn(partition, Long.MIN_VALUE, number++));
       }
     }
     CommittedRecords records = new CommittedRecords(table.context.host());
+    if (sink instanceof UpsertSink keyed && !turns.isEmpty()) {
+      table
+          .checkpoint
+          .order()
+          .deletionsFrom()
+          .forEach((each, from) -> recall(keyed, records, each, from));
+    }
     while (!turns.isEmpty() && !isFull()) {
-      int partition = turns.remove();
+      int partition = turns.remove().partition();
       CommittedRecords.Reached reached =
           records.read(
               new PartitionId(table.record.topic(), partition),
@@ -66,6 +124,7 @@ final class Round {
               ends.get(partition),
               record -> {
                 sink.add(partition, record);
+                reachedMillis[partition] = record.timestamp();
                 leftBytes -= record.recordSize();
                 return !isFull();
               });
@@ -74,7 +133,7 @@ final class Round {
       if (reached.obstacle() != null) {
         note(partition, reached.obstacle());
       } else if (offsets[partition] < ends.get(partition)) {
-        turns.add(partition);
+        turns.add(new Turn(partition, isKeyed ? reachedMillis[partition] : 0, number++));
       }
     }
   }

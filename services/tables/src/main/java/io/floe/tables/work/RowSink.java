@@ -56,15 +56,19 @@ abstract sealed class RowSink permits AppendSink, UpsertSink {
       schema = converter.schema();
       closeFiles();
     }
-    long fileBytes = table.context.limits().fileBytes();
     uncheckedBytes += record.recordSize();
-    if (uncheckedBytes > fileBytes / 128) {
+    if (uncheckedBytes > table.context.limits().fileBytes() / 128) {
       uncheckedBytes = 0;
-      if (open.values().stream().anyMatch(file -> file.length() >= fileBytes)) {
-        closeFiles();
-      }
+      closeFullFiles();
     }
     return row;
+  }
+
+  final void closeFullFiles() {
+    long fileBytes = table.context.limits().fileBytes();
+    if (open.values().stream().anyMatch(file -> file.length() >= fileBytes)) {
+      closeFiles();
+    }
   }
 
   final void write(Optional<Integer> day, Row row) {

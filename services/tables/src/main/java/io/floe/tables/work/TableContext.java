@@ -10,6 +10,7 @@ import io.floe.tables.catalog.Catalogs;
 import io.floe.tables.host.TableFailures;
 import io.floe.tables.host.TableHost;
 import io.floe.tables.host.Warehouse;
+import io.floe.tables.rows.KeyReader;
 import io.floe.tables.rows.RowConverter;
 import io.floe.tables.rows.SchemaSource;
 import org.apache.iceberg.TableMetadata;
@@ -68,31 +69,37 @@ public record TableContext(
     }
   }
 
-  /// A converter for records that exist already, so that one confirmed registry serves them all.
   RowConverter converter(TableRecord table, TableMetadata metadata) {
-    SchemaSource source =
-        new SchemaSource() {
-          private @Nullable SchemaState confirmed;
-
-          @Override
-          public SchemaState current() {
-            return host.metadata().schemas();
-          }
-
-          @Override
-          public SchemaState latest() {
-            if (confirmed == null) {
-              confirmed = host.latestSchemas();
-            }
-            return confirmed;
-          }
-        };
     return new RowConverter(
         table.mode(),
         TableConfigs.subjects(topic(table)),
-        source,
+        registry(),
         schemas,
         metadata.schema(),
         metadata.lastColumnId());
+  }
+
+  KeyReader keys(TableRecord table) {
+    return new KeyReader(table.mode(), table.name(), registry(), schemas);
+  }
+
+  /// For records that exist already, so that one confirmed registry serves them all.
+  private SchemaSource registry() {
+    return new SchemaSource() {
+      private @Nullable SchemaState confirmed;
+
+      @Override
+      public SchemaState current() {
+        return host.metadata().schemas();
+      }
+
+      @Override
+      public SchemaState latest() {
+        if (confirmed == null) {
+          confirmed = host.latestSchemas();
+        }
+        return confirmed;
+      }
+    };
   }
 }

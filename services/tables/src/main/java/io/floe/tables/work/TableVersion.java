@@ -97,6 +97,7 @@ final class TableVersion implements AutoCloseable {
     if (base.currentSnapshot() != null) {
       OrphanSweep.requireWholeList(base.currentSnapshot(), io);
     }
+    operations.update(metadata -> metadata.setProperties(Checkpoint.commitAfter(base)));
     ExecutorService sameThread = MoreExecutors.newDirectExecutorService();
     update.scanManifestsWith(sameThread);
     update.writeManifestsWith(sameThread, 1);

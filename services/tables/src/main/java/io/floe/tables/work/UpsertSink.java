@@ -1,58 +1,136 @@
 package io.floe.tables.work;
 
 import io.floe.model.batch.RecordCursor;
+import io.floe.model.table.TableMode;
 import io.floe.tables.files.LiveFile;
 import io.floe.tables.rows.Columns;
+import io.floe.tables.rows.KeyReader;
 import io.floe.tables.rows.Row;
-import java.nio.ByteBuffer;
+import io.floe.tables.rows.RowKey;
+import io.floe.tables.rows.UnchangedValues;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.RowDelta;
 import org.apache.iceberg.SnapshotUpdate;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps a row for each key. It writes every value, and then deletes by position the rows that the
 /// round has superseded. A scan of the key columns finds the older ones, so there is no index.
 final class UpsertSink extends RowSink {
-  private static final Integer NO_ROW = -1;
+  private static final int DELETION = -1;
+  private static final int PARTIAL = -2;
 
-  /// The number, within this round, of each key's last row.
-  private final Map<RowKey, Integer> latest = new HashMap<>();
+  /// @param number that of its row within this round, [#DELETION] or [#PARTIAL]
+  private record Change(Origin origin, int number) {}
 
+  private final KeyReader keys;
+  private final int timestampColumn;
+  private final Map<RowKey, Change> latest = new HashMap<>();
+  private final List<Change> keyless = new ArrayList<>();
   private final BitSet superseded = new BitSet();
+  private final Set<Origin> livePartials = new HashSet<>();
+  private final PartialRows partials = new PartialRows();
+  private @Nullable Origin truncation;
   private int rows;
   private long keyBytes;
+  private int recalled;
+  private long recalledBytes;
 
   UpsertSink(TableVersion table) {
     super(table);
+    keys = table.context.keys(table.record);
+    timestampColumn = UnchangedValues.position(Columns.TIMESTAMP, table.base.schema());
+    truncation = table.checkpoint.order().truncation();
   }
 
   @Override
   void add(int partition, RecordCursor record) {
     Row row = convert(partition, record);
-    Integer number = NO_ROW;
-    if (row.kind() != Row.Kind.DELETE) {
+    Origin origin = Origin.of(partition, record, row, timestampColumn);
+    if (row.kind() == Row.Kind.TRUNCATE) {
+      truncation = origin.orLater(truncation);
+      return;
+    }
+    RowKey key = keys.of(record);
+    Set<String> unchanged =
+        row.kind() == Row.Kind.VALUE && table.record.mode() == TableMode.DEBEZIUM
+            ? UnchangedValues.in(row.values(), converter.schema())
+            : Set.of();
+    int number = DELETION;
+    if (key != null && !unchanged.isEmpty()) {
+      partials.add(
+          origin, key, keys.formerKey(record), row.values(), unchanged, record.recordSize());
+      livePartials.add(origin);
+      number = PARTIAL;
+    } else if (row.kind() != Row.Kind.DELETE) {
       write(Optional.empty(), row);
       number = rows++;
     }
-    ByteBuffer key = record.key();
-    if (key != null) {
-      Integer earlier = latest.put(new RowKey(partition, key), number);
-      if (earlier == null) {
-        keyBytes += key.remaining();
-      } else if (!earlier.equals(NO_ROW)) {
-        superseded.set(earlier);
-      }
+    if (key == null) {
+      keyless.add(new Change(origin, number));
+    } else if (put(key, new Change(origin, number))) {
+      keyBytes += key.sizeBytes();
+    }
+  }
+
+  /// Takes note of a record that an earlier round has converted, if it is a deletion.
+  void recall(int partition, RecordCursor record) {
+    Row row = convert(partition, record);
+    RowKey key = row.kind() == Row.Kind.DELETE ? keys.of(record) : null;
+    if (key != null
+        && recalledBytes < RowKey.HELD_BYTES_MAX
+        && put(key, new Change(Origin.of(partition, record, row, timestampColumn), DELETION))) {
+      recalled++;
+      recalledBytes += key.sizeBytes();
+    }
+  }
+
+  /// Returns whether the key is new to the round.
+  private boolean put(RowKey key, Change change) {
+    Change earlier = latest.put(key, change);
+    if (earlier != null && change.origin().supersedes(earlier.origin())) {
+      discard(earlier);
+    } else if (earlier != null) {
+      latest.put(key, earlier);
+      discard(change);
+    }
+    return earlier == null;
+  }
+
+  private void discard(Change change) {
+    if (change.number() >= 0) {
+      superseded.set(change.number());
+    } else if (change.number() == PARTIAL) {
+      livePartials.remove(change.origin());
     }
   }
 
   @Override
   boolean isFull() {
     return super.isFull()
-        || latest.size() >= table.context.limits().keys()
-        || keyBytes >= RowKey.HELD_BYTES_MAX;
+        || latest.size() - recalled + keyless.size() >= table.context.limits().keys()
+        || keyBytes >= RowKey.HELD_BYTES_MAX
+        || partials.isFull();
+  }
+
+  /// What later rounds need to know, if records with this timestamp or a later one are unread.
+  ChangeOrder order(long unreadMillis) {
+    Map<Integer, Long> deletionsFrom = new HashMap<>();
+    for (Change change : latest.values()) {
+      if (change.number() == DELETION && change.origin().millis() >= unreadMillis) {
+        deletionsFrom.merge(change.origin().partition(), change.origin().offset(), Math::min);
+      }
+    }
+    return new ChangeOrder(truncation, deletionsFrom);
   }
 
   @Override
@@ -60,6 +138,52 @@ final class UpsertSink extends RowSink {
     closeFiles();
     table.evolve(converter.schema(), converter.lastColumnId());
     RowDelta delta = table.updates().newRowDelta();
+    if (table.base.currentSnapshot() != null) {
+      delta.validateFromSnapshot(table.base.currentSnapshot().snapshotId());
+    }
+    Origin last = truncation;
+    Truncation fresh = null;
+    if (last != null) {
+      Stream.concat(latest.values().stream(), keyless.stream())
+          .filter(change -> last.truncates(change.origin()))
+          .forEach(this::discard);
+      boolean isApplied = last.equals(table.checkpoint.order().truncation());
+      fresh = isApplied ? null : new Truncation(table, last);
+    }
+    if (!latest.isEmpty() || fresh != null) {
+      for (LiveFile file : table.files()) {
+        new StoredFile(file, fresh).deleteOlderRows(delta);
+      }
+    }
+    completePartialRows();
+    addWritten(delta);
+    return delta;
+  }
+
+  private void completePartialRows() {
+    if (livePartials.isEmpty()) {
+      return;
+    }
+    for (DataFile file : written) {
+      new StoredKeys(table, keys)
+          .scan(
+              file,
+              (key, origin, position) -> {
+                if (key != null) {
+                  partials.offer(key, origin, file, position);
+                }
+              });
+    }
+    partials.complete(table, converter.schema(), livePartials::contains, this::writeCompleted);
+    closeFiles();
+  }
+
+  private void writeCompleted(Row row) {
+    write(Optional.empty(), row);
+    closeFullFiles();
+  }
+
+  private void addWritten(RowDelta delta) {
     int first = 0;
     for (DataFile file : written) {
       int count = Math.toIntExact(file.recordCount());
@@ -72,39 +196,56 @@ final class UpsertSink extends RowSink {
         }
       }
     }
-    if (table.base.currentSnapshot() != null) {
-      delta.validateFromSnapshot(table.base.currentSnapshot().snapshotId());
-    }
-    if (!latest.isEmpty()) {
-      table.files().forEach(file -> deleteOlderRows(file, delta));
-    }
-    return delta;
   }
 
-  private void deleteOlderRows(LiveFile file, RowDelta delta) {
-    BitSet deleted = new BitSet();
-    table.parquet.scan(
-        file.data(),
-        table.parquet.columns(Columns.PARTITION, Columns.KEY),
-        (row, position) -> {
-          ByteBuffer key = row.get(1, ByteBuffer.class);
-          if (key != null && latest.containsKey(new RowKey(row.get(0, Integer.class), key))) {
-            deleted.set(position);
-          }
-        });
-    if (deleted.isEmpty()) {
-      return;
+  /// Compares the rows of an earlier round with this round's changes.
+  private final class StoredFile {
+    private final LiveFile file;
+    private final @Nullable Truncation fresh;
+    private final BitSet deleted = new BitSet();
+    private @Nullable BitSet before;
+
+    StoredFile(LiveFile file, @Nullable Truncation fresh) {
+      this.file = file;
+      this.fresh = fresh;
     }
-    BitSet before = table.parquet.deletedPositions(file);
-    deleted.or(before);
-    if (deleted.equals(before)) {
-      return;
+
+    void deleteOlderRows(RowDelta delta) {
+      new StoredKeys(table, keys).scan(file.data(), this::compare);
+      if (deleted.isEmpty()) {
+        return;
+      }
+      deleted.or(Objects.requireNonNull(before));
+      file.deletes().forEach(delta::removeDeletes);
+      if (deleted.cardinality() == file.data().recordCount()) {
+        delta.removeRows(file.data());
+      } else {
+        delta.addDeletes(table.parquet.writeDeletes(file.data(), deleted));
+      }
     }
-    file.deletes().forEach(delta::removeDeletes);
-    if (deleted.cardinality() == file.data().recordCount()) {
-      delta.removeRows(file.data());
-    } else {
-      delta.addDeletes(table.parquet.writeDeletes(file.data(), deleted));
+
+    private void compare(@Nullable RowKey key, Origin origin, int position) {
+      Change change = null;
+      if (key != null) {
+        change = latest.get(key);
+        partials.offer(key, origin, file.data(), position);
+      }
+      if ((change == null && fresh == null) || wasDeleted(position)) {
+        return;
+      }
+      if ((change != null && change.origin().supersedes(origin))
+          || (fresh != null && fresh.removes(origin))) {
+        deleted.set(position);
+      } else if (change != null) {
+        discard(change);
+      }
+    }
+
+    private boolean wasDeleted(int position) {
+      if (before == null) {
+        before = table.parquet.deletedPositions(file);
+      }
+      return before.get(position);
     }
   }
 }

@@ -10,10 +10,12 @@ import io.floe.tables.host.CommittedRecords;
 import io.floe.tables.host.TableFailures;
 import io.floe.tables.host.TableHost;
 import io.floe.tables.rows.Columns;
+import io.floe.tables.rows.KeyReader;
 import io.floe.tables.rows.Row;
 import io.floe.tables.rows.RowConverter;
-import java.nio.ByteBuffer;
+import io.floe.tables.rows.RowKey;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,8 +26,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
-import org.apache.iceberg.Schema;
-import org.apache.iceberg.StructLike;
 import org.jspecify.annotations.Nullable;
 
 /// Compares the current snapshot with the records that the log still has.
@@ -39,14 +39,13 @@ public final class Verification {
   private static final int PROBLEMS_MAX = 20;
 
   /// A record or row, without its key.
-  ///
-  /// @param micros null without a timestamp
-  private record Entry(int partition, long offset, @Nullable Long micros, boolean isDeletion) {}
+  private record Entry(Origin origin, boolean isDeletion) {}
 
   private final TableVersion table;
   private final TopicRecord topic;
   private final LongConsumer onRecords;
   private final RowConverter converter;
+  private final KeyReader keys;
   private final int timestampColumn;
   private final long[] starts;
   private final long[] ends;
@@ -54,6 +53,7 @@ public final class Verification {
   private final long[] counts;
   private final Map<RowKey, Entry> latest = new HashMap<>();
   private final Set<String> problems = new LinkedHashSet<>();
+  private @Nullable Origin truncation;
   private long keyBytes;
   private long records;
   private boolean hasSkipped;
@@ -63,6 +63,8 @@ public final class Verification {
     this.onRecords = onRecords;
     topic = table.context.topic(table.record);
     converter = table.context.converter(table.record, table.base);
+    keys = table.context.keys(table.record);
+    truncation = table.checkpoint.order().truncation();
     timestampColumn =
         table.base.schema().columns().indexOf(table.base.schema().findField(Columns.TIMESTAMP));
     ends = table.checkpoint.offsets(topic.partitions().size());
@@ -134,8 +136,6 @@ public final class Verification {
     Arrays.fill(sums, 0);
     Arrays.fill(counts, 0);
     records = 0;
-    Schema columns =
-        table.parquet.columns(Columns.PARTITION, Columns.OFFSET, Columns.TIMESTAMP, Columns.KEY);
     for (int i = 0; i < shares; i++) {
       int share = i;
       IntPredicate isInShare = hash -> Math.floorMod(hash, shares) == share;
@@ -147,8 +147,18 @@ public final class Verification {
       if (isFull()) {
         return false;
       }
-      latest.forEach((key, entry) -> count(entry, key, entry.isDeletion() ? 0 : 1));
-      files.forEach(file -> table.parquet.scanLive(file, columns, row -> onRow(row, isInShare)));
+      latest.forEach((key, entry) -> count(entry.origin(), key, hasRow(entry) ? 1 : 0));
+      for (LiveFile file : files) {
+        BitSet deleted = table.parquet.deletedPositions(file);
+        new StoredKeys(table, keys)
+            .scan(
+                file.data(),
+                (key, origin, position) -> {
+                  if (!deleted.get(position)) {
+                    onRow(key, origin, isInShare);
+                  }
+                });
+      }
     }
     return true;
   }
@@ -178,72 +188,65 @@ public final class Verification {
   }
 
   private void onRecord(int partition, RecordCursor record, IntPredicate isInShare) {
-    RowKey key = key(partition, record.key());
-    if (!isInShare.test(Objects.hashCode(key))) {
+    RowKey key = keys.of(record);
+    boolean isCompared = isInShare.test(Objects.hashCode(key));
+    if (!isCompared && key != null) {
       return;
     }
-    records++;
+    records += isCompared ? 1 : 0;
     Row row = converter.convert(partition, record);
-    boolean isDeletion = row.kind() == Row.Kind.DELETE;
-    Entry entry =
-        new Entry(
-            partition,
-            record.offset(),
-            isDeletion ? null : row.values().get(timestampColumn, Long.class),
-            isDeletion);
-    if (key == null || !isKeyed()) {
-      count(entry, key, 1);
-    } else if (latest.put(key, entry) == null) {
-      keyBytes += record.keySize();
+    Origin origin = Origin.of(partition, record, row, timestampColumn);
+    Entry entry = new Entry(origin, row.kind() == Row.Kind.DELETE);
+    if (row.kind() == Row.Kind.TRUNCATE) {
+      truncation = origin.orLater(truncation);
+    } else if (key == null || !isKeyed()) {
+      count(origin, key, isCompared && hasRow(entry) ? 1 : 0);
+    } else {
+      keyBytes += latest.containsKey(key) ? 0 : key.sizeBytes();
+      latest.merge(key, entry, (old, next) -> origin.supersedes(old.origin()) ? next : old);
     }
   }
 
-  private void onRow(StructLike row, IntPredicate isInShare) {
-    int partition = row.get(0, Integer.class);
-    long offset = row.get(1, Long.class);
-    RowKey key = key(partition, row.get(3, ByteBuffer.class));
+  private boolean hasRow(Entry entry) {
+    return !entry.isDeletion() && (truncation == null || !truncation.truncates(entry.origin()));
+  }
+
+  private void onRow(@Nullable RowKey key, Origin row, IntPredicate isInShare) {
+    int partition = row.partition();
+    long offset = row.offset();
     if (partition < 0 || partition >= ends.length || offset >= ends[partition]) {
       report("offset " + offset + " of partition " + partition + " is beyond the table's offsets");
     } else if (partition < starts.length && isInShare.test(Objects.hashCode(key))) {
       Entry last = latest.get(key);
       if (offset >= starts[partition]
           && OffsetGaps.of(topic.partition(partition)).count(offset, offset + 1) > 0) {
-        count(new Entry(partition, offset, row.get(2, Long.class), false), key, -1);
-      } else if (last != null && last.offset() > offset) {
+        count(row, key, -1);
+      } else if (last != null && last.origin().supersedes(row)) {
         report(
             "offset "
                 + offset
                 + " of partition "
                 + partition
                 + " has a row although its key has a later record");
-      } else if (last != null && !last.isDeletion()) {
-        count(last, key, -1); // A restore has lost the record that superseded it.
+      } else if (last != null && hasRow(last)) {
+        count(last.origin(), key, -1); // The log has lost the record that superseded it.
       }
     }
   }
 
-  private void count(Entry entry, @Nullable RowKey key, int sign) {
-    Long micros = entry.micros();
-    if (micros == null
-        || TimeUnit.MICROSECONDS.toDays(micros) >= table.checkpoint.retainedFromDay()) {
-      int partition = entry.partition();
+  private void count(Origin origin, @Nullable RowKey key, int sign) {
+    long millis = origin.millis();
+    if (millis < 0 || TimeUnit.MILLISECONDS.toDays(millis) >= table.checkpoint.retainedFromDay()) {
+      int partition = origin.partition();
       int range =
-          partition * RANGES + (int) ((entry.offset() - starts[partition]) / width(partition));
-      sums[range] +=
-          sign
-              * mix(
-                  mix(mix(entry.offset()) + (micros == null ? -1 : micros))
-                      + Objects.hashCode(key));
+          partition * RANGES + (int) ((origin.offset() - starts[partition]) / width(partition));
+      sums[range] += sign * mix(mix(mix(origin.offset()) + millis) + Objects.hashCode(key));
       counts[range] += sign;
     }
   }
 
   private static long mix(long value) {
     return new SplittableRandom(value).nextLong();
-  }
-
-  private static @Nullable RowKey key(int partition, @Nullable ByteBuffer bytes) {
-    return bytes == null ? null : new RowKey(partition, bytes);
   }
 
   private static long compactions(TopicRecord topic) {

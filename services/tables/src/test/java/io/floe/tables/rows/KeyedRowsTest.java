@@ -102,6 +102,6 @@ final class KeyedRowsTest {
     assertThat(table.add((byte[]) null).kind()).isEqualTo(Row.Kind.DELETE);
     assertThat(table.error(table.add(empty.apply("u")))).contains("no after");
     assertThat(table.error(table.add(empty.apply("m")))).contains("op m");
-    assertThat(table.error(table.add(0, null, empty.apply("t"), List.of()))).contains("truncated");
+    assertThat(table.add(0, null, empty.apply("t"), List.of()).kind()).isEqualTo(Row.Kind.TRUNCATE);
   }
 }

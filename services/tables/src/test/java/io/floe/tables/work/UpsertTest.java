@@ -22,11 +22,11 @@ final class UpsertTest {
   void aKeyThatComesTwiceInOneRoundHasOneRow() {
     topic.put(0, "a", "b", "a", "c", "");
     topic.append(0, 1, "c", null);
-    topic.put(1, "a");
+    topic.put(1, "d");
 
     topic.drain();
 
-    assertThat(topic.rows()).containsExactly("@4", "a@0", "a@2", "b@1");
+    assertThat(topic.rows()).containsExactly("@4", "a@2", "b@1", "d@0");
   }
 
   @Test

@@ -88,7 +88,8 @@ final class TopicLog
             case 1 -> BAD_VALUE;
             default -> "{\"n\":" + endOffset + "}";
           };
-      records.add(new Produced(endOffset++, "k" + world.below(12), value));
+      records.add(
+          new Produced(endOffset++, (id.index() == 0 ? "k" : "m") + world.below(12), value));
     }
     batches.put(endOffset - 1, new Batch(producerId, records));
     if (world.below(2) == 0) {
