@@ -64,15 +64,23 @@ final class Debezium implements AutoCloseable {
 
   /// Captures each table into the topic `shop.SCHEMA.TABLE`.
   void capture(Postgres postgres) throws Exception {
+    capture(postgres, "t");
+  }
+
+  /// @param skippedOperations `t` by default, which sends no event for a truncation
+  void capture(Postgres postgres, String skippedOperations) throws Exception {
     String config =
         """
         {"connector.class": "io.debezium.connector.postgresql.PostgresConnector",
          "database.hostname": "127.0.0.1", "database.port": "%d", "database.user": "postgres",
          "database.dbname": "postgres", "plugin.name": "pgoutput", "topic.prefix": "shop",
-         "database.password": "%s", "exactly.once.support": "%s"}
+         "database.password": "%s", "exactly.once.support": "%s", "skipped.operations": "%s"}
         """
             .formatted(
-                postgres.port(), postgres.password(), isExactlyOnce ? "required" : "requested");
+                postgres.port(),
+                postgres.password(),
+                isExactlyOnce ? "required" : "requested",
+                skippedOperations);
     eventually(
         () -> {
           requireAlive();

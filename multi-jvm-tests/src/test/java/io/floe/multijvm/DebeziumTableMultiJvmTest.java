@@ -17,8 +17,10 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -67,6 +69,7 @@ final class DebeziumTableMultiJvmTest {
   @RegisterExtension final ClusterFixture fixture = new ClusterFixture();
   @TempDir Path directory;
 
+  private String query = SELECT;
   private volatile boolean hasCoupons;
   private int lastId = SNAPSHOT_ROWS;
 
@@ -113,6 +116,77 @@ final class DebeziumTableMultiJvmTest {
     }
   }
 
+  /// PostgreSQL stores the large values out of line, and leaves them out of most updates.
+  @Test
+  void theTableEqualsPostgresAfterRandomChangesTruncationsAndAWiderKey() throws Exception {
+    assumeTrue(Pyiceberg.isInstalled(), Pyiceberg.MISSING);
+    query = "SELECT jsonb_strip_nulls(to_jsonb(orders)) FROM orders";
+    try (URLClassLoader driver = Debezium.driver();
+        Postgres postgres = new Postgres(directory);
+        Connection database = postgres.connect(driver)) {
+      execute(database, "CREATE TABLE orders (id int PRIMARY KEY, n int, body text, sizes int[])");
+      var changes = new RandomChanges(Long.getLong("floe.test.seed", 1));
+      execute(database, changes.insert(0));
+      Path lake = Files.createDirectory(fixture.directory().resolve("lake"));
+      var cluster =
+          new TableCluster(
+              fixture, ClusterOptions.of(3).with("floe.tables.url", "file://" + lake), TOPIC);
+      cluster.floe(
+          "topic create "
+              + TOPIC
+              + " --partitions 3 -c floe.table=debezium -c floe.table.interval.ms=1000");
+      try (var debezium =
+          new Debezium(fixture.directory(), cluster.bootstrap(), Debezium.Delivery.AT_LEAST_ONCE)) {
+        debezium.capture(postgres, "none");
+        cluster.probe().await(table -> table.contents() != null && table.contents().rows() == 1);
+        for (String statement :
+            List.of(
+                "UPDATE orders SET id = -1 WHERE id = 0",
+                "ALTER TABLE orders ALTER id TYPE bigint",
+                "TRUNCATE orders; " + changes.insert(1) + "; " + changes.insert(2))) {
+          execute(database, statement);
+          try (var _ = new Repeating(() -> execute(database, changes.next()))) {
+            cluster.probe().awaitProgress();
+            cluster.outlive(cluster.worker());
+          }
+          eventually(() -> assertSameRows(database, cluster));
+        }
+      }
+      assertThat(cluster.probe().awaitCurrent().errorRows()).isZero();
+      assertThat(cluster.verify()).isGreaterThanOrEqualTo(select(database).size());
+    }
+  }
+
+  /// Statements on 30 keys. Their values are too large and too random to stay in the row.
+  private static final class RandomChanges {
+    private final Random random;
+
+    RandomChanges(long seed) {
+      random = new Random(seed);
+    }
+
+    String next() {
+      int id = random.nextInt(30);
+      return switch (random.nextInt(8)) {
+        case 0 -> "DELETE FROM orders WHERE id = " + id;
+        case 1 -> "UPDATE orders SET body = %s WHERE id = %d".formatted(body(), id);
+        case 2, 3, 4 -> "UPDATE orders SET n = n + 1 WHERE id %% 10 = %d".formatted(id % 10);
+        default -> insert(id);
+      };
+    }
+
+    String insert(int id) {
+      return "INSERT INTO orders VALUES (%d, 0, %s, ARRAY%s) ON CONFLICT DO NOTHING"
+          .formatted(id, body(), random.ints(1_500).boxed().toList());
+    }
+
+    private String body() {
+      byte[] bytes = new byte[4_000];
+      random.nextBytes(bytes);
+      return "'" + HexFormat.of().formatHex(bytes) + "'";
+    }
+  }
+
   private void changeUnderKills(Connection database, TableCluster cluster) throws Exception {
     try (var _ = new Repeating(() -> change(database))) {
       cluster.probe().awaitProgress();
@@ -149,10 +223,10 @@ final class DebeziumTableMultiJvmTest {
     assertThat(rows).containsExactlyInAnyOrderElementsOf(select(database));
   }
 
-  private static List<JsonNode> select(Connection database) throws SQLException, IOException {
+  private List<JsonNode> select(Connection database) throws SQLException, IOException {
     List<JsonNode> rows = new ArrayList<>();
     try (Statement sql = database.createStatement();
-        ResultSet result = sql.executeQuery(SELECT)) {
+        ResultSet result = sql.executeQuery(query)) {
       while (result.next()) {
         rows.add(Pyiceberg.JSON.readTree(result.getString(1)));
       }

@@ -65,6 +65,10 @@ final class PartialRows {
     return heldBytes >= HELD_BYTES_MAX;
   }
 
+  boolean hasFormerKeys() {
+    return partials.stream().anyMatch(each -> each.formerKey() != null);
+  }
+
   /// Notes a row of a file. Every file must be shown before [#complete].
   void offer(RowKey key, Origin origin, DataFile file, int position) {
     List<Version> known = partials.isEmpty() ? null : versions.get(key);

@@ -2,6 +2,7 @@ package io.floe.tables.work;
 
 import io.floe.api.table.TableException;
 import io.floe.model.PartitionId;
+import io.floe.model.batch.RecordCursor;
 import io.floe.tables.host.CommittedRecords;
 import io.floe.tables.host.TableFailures;
 import io.floe.tables.host.TableHost;
@@ -34,6 +35,10 @@ final class Round {
   private final RowSink sink;
   private long leftBytes;
   private int nextPartition;
+
+  /// The offset at which the current turn has ended because older records must come first, or -1.
+  private long waitsAt;
+
   private @Nullable TableException obstacle;
 
   /// @param firstPartition where the last round ended
@@ -117,25 +122,44 @@ final class Round {
     }
     while (!turns.isEmpty() && !isFull()) {
       int partition = turns.remove().partition();
-      CommittedRecords.Reached reached =
-          records.read(
-              new PartitionId(table.record.topic(), partition),
-              offsets[partition],
-              ends.get(partition),
-              record -> {
-                sink.add(partition, record);
-                reachedMillis[partition] = record.timestamp();
-                leftBytes -= record.recordSize();
-                return !isFull();
-              });
-      offsets[partition] = reached.nextOffset();
-      nextPartition = partition + 1;
-      if (reached.obstacle() != null) {
-        note(partition, reached.obstacle());
-      } else if (offsets[partition] < ends.get(partition)) {
+      if (takeTurn(records, partition, turns.peek())) {
         turns.add(new Turn(partition, isKeyed ? reachedMillis[partition] : 0, number++));
       }
     }
+  }
+
+  /// Makes one read, and returns whether the partition needs another turn.
+  private boolean takeTurn(CommittedRecords records, int partition, @Nullable Turn next) {
+    waitsAt = -1;
+    CommittedRecords.Reached reached =
+        records.read(
+            new PartitionId(table.record.topic(), partition),
+            offsets[partition],
+            ends.get(partition),
+            record -> take(partition, record));
+    offsets[partition] = waitsAt < 0 ? reached.nextOffset() : waitsAt;
+    nextPartition = partition + 1;
+    if (reached.obstacle() != null) {
+      note(partition, reached.obstacle());
+      return false;
+    }
+    // A record that waits only for unreadable partitions is left to a later round.
+    return waitsAt < 0
+        ? offsets[partition] < ends.get(partition)
+        : next != null && next.millis() < reachedMillis[partition];
+  }
+
+  private boolean take(int partition, RecordCursor record) {
+    reachedMillis[partition] = record.timestamp();
+    if (sink instanceof UpsertSink keyed
+        && keyed.dependsOnOtherKey(partition, record)
+        && unreadMillis() < record.timestamp()) {
+      waitsAt = record.offset();
+      return false;
+    }
+    sink.add(partition, record);
+    leftBytes -= record.recordSize();
+    return !isFull();
   }
 
   private void note(int partition, TableHost.Read read) {

@@ -20,6 +20,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.RowDelta;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotChanges;
 import org.apache.iceberg.SnapshotUpdate;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class UpsertSink extends RowSink {
   private static final int DELETION = -1;
   private static final int PARTIAL = -2;
+  private static final int SNAPSHOTS_SEARCHED = 20;
 
   /// @param number that of its row within this round, [#DELETION] or [#PARTIAL]
   private record Change(Origin origin, int number) {}
@@ -80,6 +83,13 @@ final class UpsertSink extends RowSink {
     } else if (put(key, new Change(origin, number))) {
       keyBytes += key.sizeBytes();
     }
+  }
+
+  /// Whether the record takes values from the row of another key, which may be in any partition.
+  boolean dependsOnOtherKey(int partition, RecordCursor record) {
+    return table.record.mode() == TableMode.DEBEZIUM
+        && keys.formerKey(record) != null
+        && !UnchangedValues.in(convert(partition, record).values(), converter.schema()).isEmpty();
   }
 
   /// Takes note of a record that an earlier round has converted, if it is a deletion.
@@ -164,7 +174,11 @@ final class UpsertSink extends RowSink {
     if (livePartials.isEmpty()) {
       return;
     }
-    for (DataFile file : written) {
+    List<DataFile> files = new ArrayList<>(written);
+    if (partials.hasFormerKeys()) {
+      files.addAll(recentlyRemoved());
+    }
+    for (DataFile file : files) {
       new StoredKeys(table, keys)
           .scan(
               file,
@@ -176,6 +190,27 @@ final class UpsertSink extends RowSink {
     }
     partials.complete(table, converter.schema(), livePartials::contains, this::writeCompleted);
     closeFiles();
+  }
+
+  /// An earlier round may have deleted a row's former key, and its file with it.
+  private List<DataFile> recentlyRemoved() {
+    List<DataFile> files = new ArrayList<>();
+    Snapshot snapshot = table.base.currentSnapshot();
+    for (int i = 0;
+        i < SNAPSHOTS_SEARCHED && snapshot != null && snapshot.parentId() != null;
+        i++) {
+      Snapshot parent = table.base.snapshot(snapshot.parentId());
+      // The files are swept once the parent has expired.
+      if (parent != null) {
+        SnapshotChanges.builderFor(table.updates())
+            .snapshot(snapshot)
+            .build()
+            .removedDataFiles()
+            .forEach(files::add);
+      }
+      snapshot = parent;
+    }
+    return files;
   }
 
   private void writeCompleted(Row row) {

@@ -162,6 +162,34 @@ final class ChangeEventsTest {
   }
 
   @Test
+  void aNewPrimaryKeyFindsItsValueInAFileThatAnEarlierRoundRemoved() {
+    change(2, "c", "'a'", "'long'");
+    topic.drain();
+    send(2, "{'id':2}", "d", "null");
+    assertRows();
+
+    change(3, "c", "'a'", UNCHANGED, new RecordHeader("__debezium.oldkey", json("{'id':2}")));
+
+    assertRows("a@long");
+  }
+
+  @Test
+  void aNewPrimaryKeyWaitsForThePartitionOfTheOldOne() {
+    change(2, "c", "'a'", "'stale'");
+    topic.drain();
+    change(2, "u", "'a'", "'long'");
+    send(2, "{'id':2}", "d", "null");
+    change(3, "c", "'a'", UNCHANGED, new RecordHeader("__debezium.oldkey", json("{'id':2}")));
+    topic.obstacles.put(2, new TableHost.Unavailable("no leader"));
+    topic.drain();
+    assertThat(topic.rows("a", "b")).containsExactly("a@stale");
+
+    topic.obstacles.clear();
+
+    assertRows("a@long");
+  }
+
+  @Test
   void aValueThatTheTableNeverHadIsNullAndReportedUntilItIsSent() {
     change(1, "u", "'x'", UNCHANGED);
     topic.drain();
