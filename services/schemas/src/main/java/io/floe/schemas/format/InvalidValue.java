@@ -3,7 +3,7 @@ package io.floe.schemas.format;
 import java.io.Serial;
 
 /// Bytes or JSON that do not fit their schema.
-public final class InvalidValue extends RuntimeException {
+public sealed class InvalidValue extends RuntimeException permits Misfit {
   @Serial private static final long serialVersionUID = 1;
 
   public InvalidValue(String reason) {

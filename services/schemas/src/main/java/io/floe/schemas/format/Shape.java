@@ -49,7 +49,7 @@ public sealed interface Shape {
   record Field(String name, Shape shape) {}
 
   /// An `Object[]` with an element for each field. If it has one more, that is null or a `Map` of
-  /// the JSON properties that the schema does not declare.
+  /// the JSON properties that the schema does not declare, or of a Protobuf message's extensions.
   final class Struct implements Shape {
     private final Supplier<List<Field>> source;
     private @Nullable List<Field> fields;
@@ -93,7 +93,7 @@ public sealed interface Shape {
 
   @FunctionalInterface
   interface Decoder {
-    /// Errors: `InvalidValue`.
+    /// Errors: [InvalidValue], which is a [Misfit] if the value can be kept in another shape.
     @Nullable Object decode(Object value, ValueBudget budget);
   }
 
@@ -102,24 +102,35 @@ public sealed interface Shape {
     return this;
   }
 
-  /// Decodes the outermost level of a value. Errors: `InvalidValue`.
+  /// Decodes the outermost level of a value. Errors: those of [Decoder#decode].
   default @Nullable Object decode(@Nullable Object value, ValueBudget budget) {
     return value;
   }
 
-  /// The shape whose values are decoded like these, and then converted to values of `target`.
+  /// The shape whose values are decoded like these, and then converted to values of `target`. A
+  /// value that the conversion refuses is a [Misfit].
   default Shape as(Shape target, Function<Object, @Nullable Object> conversion) {
     return new Encoded(
         target.decoded(),
         (value, budget) -> {
           Object decoded = decode(value, budget);
-          try {
-            return decoded == null ? null : target.decode(conversion.apply(decoded), budget);
-          } catch (ArithmeticException | DateTimeException _) {
-            throw new InvalidValue(
-                Messages.brief(decoded instanceof Object[] parts ? Arrays.toString(parts) : decoded)
-                    + " is invalid or out of range for its type");
+          if (decoded == null) {
+            return null;
           }
+          Object converted;
+          try {
+            converted = conversion.apply(decoded);
+          } catch (Misfit misfit) {
+            throw new Misfit(misfit.reason(), new Shaped(this, value), misfit.nearest());
+          } catch (InvalidValue e) {
+            throw new Misfit(e.reason(), new Shaped(this, value));
+          } catch (ArithmeticException | DateTimeException _) {
+            throw new Misfit(
+                Messages.brief(decoded instanceof Object[] parts ? Arrays.toString(parts) : decoded)
+                    + " is invalid or out of range for its type",
+                new Shaped(this, value));
+          }
+          return target.decode(converted, budget);
         });
   }
 }

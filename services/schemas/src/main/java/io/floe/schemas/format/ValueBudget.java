@@ -36,6 +36,12 @@ public final class ValueBudget {
     return text;
   }
 
+  /// Repeats the budget's failure, if it has failed. Errors: [InvalidValue].
+  public void requireNotExceeded() {
+    countValues(0);
+    var _ = counted("");
+  }
+
   public int charsLeft() {
     return (int) (charsMax - chars);
   }

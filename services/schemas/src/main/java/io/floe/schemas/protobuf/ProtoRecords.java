@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -61,6 +62,16 @@ final class ProtoRecords {
   /// A message of the schema or of its imports, by its full name.
   @Nullable Descriptor named(String name) {
     return types.find(name);
+  }
+
+  /// The extensions that the schema and its imports declare.
+  List<FieldDescriptor> extensions() {
+    List<FieldDescriptor> all = new ArrayList<>();
+    for (FileDescriptor each : ProtoImports.closure(file)) {
+      all.addAll(each.getExtensions());
+      ProtoImports.messages(each).forEach(message -> all.addAll(message.getExtensions()));
+    }
+    return all;
   }
 
   Descriptor readMessageIndexes(CodedInputStream in) throws IOException {

@@ -10,6 +10,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WrappersProto;
 import io.floe.schemas.format.InvalidValue;
 import io.floe.schemas.format.Messages;
+import io.floe.schemas.format.Misfit;
 import io.floe.schemas.format.Shape;
 import io.floe.schemas.format.Shape.Scalar;
 import io.floe.schemas.format.ShapeReader;
@@ -34,6 +35,16 @@ import org.jspecify.annotations.Nullable;
 final class ProtoShapes implements ShapeReader {
   private static final Shape UINT64 = new Shape.Decimal(20, 0);
 
+  private static final Shape UNCHECKED_TEXT =
+      new Shape.Encoded(
+          Scalar.STRING,
+          (value, _) -> {
+            if (value instanceof ByteBuffer) {
+              throw new Misfit("its text is not UTF-8", new Shaped(Scalar.BYTES, value));
+            }
+            return value;
+          });
+
   /// The numbers of the option `confluent.field_meta` and of its map `params`.
   private static final int FIELD_META = 1088;
 
@@ -42,8 +53,22 @@ final class ProtoShapes implements ShapeReader {
   private final ProtoRecords records;
   private final Map<Descriptor, Shape> messages = new HashMap<>();
 
+  /// The shapes within an extension or an `Any`. Validation does not look there, so a malformed
+  /// message is a [Misfit], not a bad record. Null if this instance derives those shapes.
+  private final @Nullable ProtoShapes opaque;
+
+  private @Nullable Map<Extension, FieldDescriptor> declared;
+  private final Map<FieldDescriptor, Shape> extensions = new HashMap<>();
+
+  private record Extension(Descriptor extended, int number) {}
+
   ProtoShapes(ProtoRecords records) {
+    this(records, new ProtoShapes(records, null));
+  }
+
+  private ProtoShapes(ProtoRecords records, @Nullable ProtoShapes opaque) {
     this.records = records;
+    this.opaque = opaque;
   }
 
   @Override
@@ -75,7 +100,8 @@ final class ProtoShapes implements ShapeReader {
       case UINT64, FIXED64 -> UINT64;
       case FLOAT -> Scalar.FLOAT;
       case DOUBLE -> Scalar.DOUBLE;
-      case STRING, ENUM -> Scalar.STRING;
+      case STRING -> field.needsUtf8Check() ? Scalar.STRING : UNCHECKED_TEXT;
+      case ENUM -> Scalar.STRING;
       case BYTES -> Scalar.BYTES;
       case MESSAGE, GROUP ->
           signature(field.getMessageType()).equals("confluent.type.Decimal(BYTES,UINT32,INT32)")
@@ -93,10 +119,79 @@ final class ProtoShapes implements ShapeReader {
                   type.getFields().stream()
                       .map(each -> new Shape.Field(each.getName(), field(each)))
                       .toList());
-      shape = wellKnown(type, new Shape.Encoded(struct, new ProtoValues(type)));
+      shape = wellKnown(type, new Shape.Encoded(struct, decoder(type)));
       messages.put(type, shape);
     }
     return shape;
+  }
+
+  private Shape.Decoder decoder(Descriptor type) {
+    ProtoValues fields = new ProtoValues(type);
+    int count = type.getFields().size();
+    Shape.Decoder decoder =
+        !type.isExtendable()
+            ? fields
+            : (message, budget) -> {
+              @Nullable Object[] values = fields.decode(message, budget);
+              if (values.length > count && values[count] instanceof Map<?, ?> byNumber) {
+                values[count] = opaque().extensions(type, byNumber);
+              }
+              return values;
+            };
+    return opaque == null ? orBytes(decoder) : decoder;
+  }
+
+  private ProtoShapes opaque() {
+    return opaque == null ? this : opaque;
+  }
+
+  private static Shape.Decoder orBytes(Shape.Decoder decoder) {
+    return (message, budget) -> {
+      try {
+        return decoder.decode(message, budget);
+      } catch (InvalidValue e) {
+        budget.requireNotExceeded();
+        throw new Misfit(e.reason(), bytes((ByteString) message));
+      }
+    };
+  }
+
+  private static Shaped bytes(ByteString bytes) {
+    return new Shaped(Scalar.BYTES, ByteBuffer.wrap(bytes.toByteArray()));
+  }
+
+  /// A declared extension is named as in Protobuf's JSON. Any other keeps its number and bytes.
+  private Map<String, Shaped> extensions(Descriptor type, Map<?, ?> byNumber) {
+    if (declared == null) {
+      declared =
+          records.extensions().stream()
+              .collect(
+                  Collectors.toMap(
+                      each -> new Extension(each.getContainingType(), each.getNumber()),
+                      each -> each,
+                      (first, _) -> first));
+    }
+    Map<String, Shaped> named = new LinkedHashMap<>();
+    for (Map.Entry<?, ?> entry : byNumber.entrySet()) {
+      ByteString bytes = (ByteString) entry.getValue();
+      FieldDescriptor field = declared.get(new Extension(type, (Integer) entry.getKey()));
+      if (field == null) {
+        named.put(entry.getKey().toString(), bytes(bytes));
+      } else {
+        named.put(
+            "[" + field.getFullName() + "]",
+            new Shaped(extensions.computeIfAbsent(field, this::extension), bytes));
+      }
+    }
+    return named;
+  }
+
+  private Shape extension(FieldDescriptor field) {
+    ProtoValues values = new ProtoValues(field);
+    Shape shape = field(field);
+    return new Shape.Encoded(
+        Scalar.JSON,
+        orBytes((bytes, budget) -> new Shaped(shape, values.decode(bytes, budget)[0])));
   }
 
   private Shape wellKnown(Descriptor type, Shape struct) {
@@ -119,13 +214,7 @@ final class ProtoShapes implements ShapeReader {
               struct,
               Scalar.TIMESTAMP,
               parts -> Conversions.micros((long) parts[0], (int) parts[1]));
-      case "google.type.Date(INT32,INT32,INT32)" ->
-          convert(
-              struct,
-              Scalar.DATE,
-              parts ->
-                  Math.toIntExact(
-                      LocalDate.of((int) parts[0], (int) parts[1], (int) parts[2]).toEpochDay()));
+      case "google.type.Date(INT32,INT32,INT32)" -> convert(struct, Scalar.DATE, ProtoShapes::date);
       case "google.type.TimeOfDay(INT32,INT32,INT32,INT32)" ->
           convert(
               struct,
@@ -137,6 +226,15 @@ final class ProtoShapes implements ShapeReader {
                           / 1_000));
       default -> struct;
     };
+  }
+
+  /// Any part may be 0 for "none", which `LocalDate` refuses except as a year.
+  private static int date(Object[] parts) {
+    if ((int) parts[0] == 0) {
+      throw new InvalidValue("the date has no year");
+    }
+    return Conversions.date(
+        LocalDate.of((int) parts[0], (int) parts[1], (int) parts[2]).toEpochDay());
   }
 
   /// The name and the field types, since a schema can define another type with a well-known name.
@@ -163,7 +261,7 @@ final class ProtoShapes implements ShapeReader {
     return null;
   }
 
-  /// The packed message's fields beside `@type`, or its bytes if the schema lacks its type.
+  /// The packed message's fields beside `@type`, or its bytes if the schema cannot decode them.
   private Shape any(Shape struct) {
     return new Shape.Encoded(
         Scalar.JSON,
@@ -179,20 +277,31 @@ final class ProtoShapes implements ShapeReader {
           Shaped packed =
               type == null
                   ? new Shaped(Scalar.BYTES, bytes)
-                  : new Shaped(message(type), UnsafeByteOperations.unsafeWrap(bytes));
-          if (packed.shape().decoded() instanceof Shape.Struct inner
-              && packed.shape().decode(packed.value(), budget) instanceof Object[] values) {
-            for (int i = 0; i < values.length; i++) {
-              if (values[i] != null) {
-                Shape.Field field = inner.fields().get(i);
-                json.put(field.name(), new Shaped(field.shape(), values[i]));
-              }
+                  : new Shaped(opaque().message(type), UnsafeByteOperations.unsafeWrap(bytes));
+          try {
+            if (packed.shape().decoded() instanceof Shape.Struct inner
+                && packed.shape().decode(packed.value(), budget) instanceof Object[] values) {
+              putFields(inner.fields(), values, json);
+            } else {
+              json.put("value", packed);
             }
-          } else {
-            json.put("value", packed);
+          } catch (Misfit misfit) {
+            json.put("value", misfit.original());
           }
           return json;
         });
+  }
+
+  private static void putFields(
+      List<Shape.Field> fields, Object[] values, Map<String, Shaped> json) {
+    for (int i = 0; i < fields.size(); i++) {
+      if (values[i] != null) {
+        json.put(fields.get(i).name(), new Shaped(fields.get(i).shape(), values[i]));
+      }
+    }
+    if (values.length > fields.size() && values[fields.size()] instanceof Map<?, ?> extensions) {
+      extensions.forEach((name, value) -> json.put((String) name, (Shaped) value));
+    }
   }
 
   private Shape decimal(FieldDescriptor field) {

@@ -22,18 +22,23 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes one level of a message from a `ByteString`. The messages within it stay `ByteString`s.
+///
+/// If the message has extensions, a last element maps their numbers to their bytes, tags included.
 final class ProtoValues implements Shape.Decoder {
   /// What the descriptor would compute again for each value.
   ///
+  /// @param index where its value is
   /// @param oneof the index of its oneof, or -1
   /// @param absent its value if the message lacks it
   /// @param entries null unless it is a map
   private record Slot(
       FieldDescriptor field,
+      int index,
       FieldDescriptor.Type type,
       int wireType,
       boolean isRepeated,
       boolean isRequired,
+      boolean needsUtf8,
       int oneof,
       @Nullable Object absent,
       @Nullable ProtoValues entries) {}
@@ -47,9 +52,18 @@ final class ProtoValues implements Shape.Decoder {
   private final int[] numbers;
 
   ProtoValues(Descriptor type) {
+    this(type, type.getFields());
+  }
+
+  /// Decodes the bytes of one extension, as a message with only that field.
+  ProtoValues(FieldDescriptor extension) {
+    this(extension.getContainingType(), List.of(extension));
+  }
+
+  private ProtoValues(Descriptor type, List<FieldDescriptor> fields) {
     this.type = type;
     this.oneofs = type.getRealOneofs().size();
-    this.slots = type.getFields().stream().sorted().map(ProtoValues::slot).toArray(Slot[]::new);
+    this.slots = fields.stream().sorted().map(ProtoValues::slot).toArray(Slot[]::new);
     this.numbers = Arrays.stream(slots).mapToInt(slot -> slot.field().getNumber()).toArray();
   }
 
@@ -73,10 +87,12 @@ final class ProtoValues implements Shape.Decoder {
     OneofDescriptor oneof = field.getRealContainingOneof();
     return new Slot(
         field,
+        field.isExtension() ? 0 : field.getIndex(),
         field.getType(),
         field.getLiteType().getWireType(),
         field.isRepeated(),
         field.isRequired(),
+        field.needsUtf8Check(),
         oneof == null ? -1 : oneof.getIndex(),
         absent(field),
         isMap(field) ? new ProtoValues(field.getMessageType()) : null);
@@ -104,13 +120,14 @@ final class ProtoValues implements Shape.Decoder {
   public @Nullable Object[] decode(Object message, ValueBudget budget) {
     budget.countValues(slots.length);
     @Nullable Object[] values = new Object[slots.length];
+    Map<Integer, ByteString> extensions;
     try {
-      readFields(((ByteString) message).newCodedInput(), values, budget);
+      extensions = readFields((ByteString) message, values, budget);
     } catch (IOException e) {
       throw new InvalidValue(Messages.of(e));
     }
     for (Slot slot : slots) {
-      int index = slot.field().getIndex();
+      int index = slot.index();
       if (values[index] == null) {
         if (slot.isRequired()) {
           throw new InvalidValue(
@@ -119,17 +136,37 @@ final class ProtoValues implements Shape.Decoder {
         values[index] = slot.absent() instanceof String name ? budget.counted(name) : slot.absent();
       }
     }
+    if (extensions != null) {
+      values = Arrays.copyOf(values, slots.length + 1);
+      values[slots.length] = extensions;
+    }
     return values;
   }
 
-  private void readFields(CodedInputStream in, @Nullable Object[] values, ValueBudget budget)
-      throws IOException {
+  /// Returns the extensions, if there are any.
+  private @Nullable Map<Integer, ByteString> readFields(
+      ByteString message, @Nullable Object[] values, ValueBudget budget) throws IOException {
+    CodedInputStream in = message.newCodedInput();
     in.enableAliasing(true);
+    Map<Integer, ByteString> extensions = null;
     int[] chosen = new int[oneofs];
     Arrays.fill(chosen, -1);
-    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      Slot slot = find(WireFormat.getTagFieldNumber(tag));
-      int index = slot.field().getIndex();
+    while (!in.isAtEnd()) {
+      int from = in.getTotalBytesRead();
+      int tag = in.readTag();
+      int number = WireFormat.getTagFieldNumber(tag);
+      Slot slot = find(number);
+      if (slot == null) {
+        if (!type.isExtensionNumber(number) || !in.skipField(tag)) {
+          throw new InvalidValue("message " + type.getFullName() + " has no field " + number);
+        }
+        ByteString bytes = message.substring(from, in.getTotalBytesRead());
+        budget.countValues(1 + bytes.size() / 64);
+        extensions = extensions == null ? new LinkedHashMap<>() : extensions;
+        extensions.merge(number, bytes, ByteString::concat);
+        continue;
+      }
+      int index = slot.index();
       int wireType = WireFormat.getTagWireType(tag);
       if (wireType == slot.wireType()) {
         values[index] = merge(slot, values[index], read(slot, in, budget), budget);
@@ -150,17 +187,15 @@ final class ProtoValues implements Shape.Decoder {
         chosen[slot.oneof()] = index;
       }
     }
+    return extensions;
   }
 
-  private Slot find(int number) {
+  private @Nullable Slot find(int number) {
     int at =
         number <= numbers.length && numbers[number - 1] == number
             ? number - 1
             : Arrays.binarySearch(numbers, number);
-    if (at < 0) {
-      throw new InvalidValue("message " + type.getFullName() + " has no field " + number);
-    }
-    return slots[at];
+    return at < 0 ? null : slots[at];
   }
 
   /// Combines the occurrences of a field. Those of a message merge as their concatenation does.
@@ -204,7 +239,7 @@ final class ProtoValues implements Shape.Decoder {
       case FIXED64 -> unsigned(in.readFixed64());
       case FLOAT -> in.readFloat();
       case DOUBLE -> in.readDouble();
-      case STRING -> in.readStringRequireUtf8();
+      case STRING -> slot.needsUtf8() ? in.readStringRequireUtf8() : text(in.readBytes());
       case BYTES -> ByteBuffer.wrap(in.readByteArray());
       case MESSAGE -> in.readBytes();
       case ENUM -> {
@@ -214,6 +249,11 @@ final class ProtoValues implements Shape.Decoder {
       }
       case GROUP -> throw new InvalidValue("groups are not supported");
     };
+  }
+
+  /// A string of proto2 may hold any bytes. It stays a `ByteBuffer` if they are not UTF-8.
+  private static Object text(ByteString bytes) {
+    return bytes.isValidUtf8() ? bytes.toStringUtf8() : ByteBuffer.wrap(bytes.toByteArray());
   }
 
   private static BigDecimal unsigned(long bits) {

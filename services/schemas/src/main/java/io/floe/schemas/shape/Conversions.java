@@ -1,26 +1,31 @@
 package io.floe.schemas.shape;
 
+import com.fasterxml.jackson.databind.node.DecimalNode;
 import io.floe.schemas.format.InvalidValue;
 import io.floe.schemas.format.JsonText;
 import io.floe.schemas.format.Messages;
+import io.floe.schemas.format.Misfit;
 import io.floe.schemas.format.Shape;
 import io.floe.schemas.format.Shape.Scalar;
+import io.floe.schemas.format.Shaped;
 import io.floe.schemas.format.ValueBudget;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoField;
-import java.time.temporal.TemporalAccessor;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// The logical types that the formats share: times and decimals.
 public final class Conversions {
@@ -31,6 +36,28 @@ public final class Conversions {
   private static final int DECIMAL_BYTES_MAX = 512;
 
   private static final int SCALE_MAX = 1_000;
+
+  /// Sources encode an infinite date or timestamp as an extreme number, which may have overflowed.
+  /// So a year with more than five digits is not taken for a real one.
+  private static final long DAY_MIN = LocalDate.of(-99_999, 1, 1).toEpochDay();
+
+  private static final long DAY_MAX = LocalDate.of(99_999, 12, 31).toEpochDay();
+  private static final long MICROS_PER_DAY = TimeUnit.DAYS.toMicros(1);
+
+  /// What Debezium sends for PostgreSQL's infinite timestamps, in any unit. As nanoseconds, these
+  /// would be ordinary years.
+  private static final long INFINITY = 9_223_372_036_825_200_000L;
+
+  private static final long NEGATIVE_INFINITY = -9_223_372_036_832_400_000L;
+
+  /// RFC 3339, and what ISO 8601, `strftime`, SQL and Java's `ZonedDateTime` commonly write. The
+  /// groups are the year to the second, the fraction, and the offset's sign and three parts.
+  private static final Pattern TIMESTAMP_TEXT =
+      Pattern.compile(
+          "(\\d{4}|[+-]\\d{4,9})-(\\d\\d)-(\\d\\d)[Tt ](\\d\\d):(\\d\\d)"
+              + "(?::([0-5]\\d|60)(?:[.,](\\d{0,6}+)\\d*+)?)?"
+              + "(?: ?(?:[Zz]|UTC|([+-])([01]\\d|2[0-3])(?::?([0-5]\\d)(?::?([0-5]\\d))?)?)"
+              + "(?:\\[[^\\]]++\\])?)?");
 
   private Conversions() {}
 
@@ -49,7 +76,7 @@ public final class Conversions {
   private static Shape ofNumber(String name, Shape base) {
     return switch (name) {
       case "date", "org.apache.kafka.connect.data.Date", "io.debezium.time.Date" ->
-          base.as(Scalar.DATE, days -> Math.toIntExact(((Number) days).longValue()));
+          base.as(Scalar.DATE, days -> date(((Number) days).longValue()));
       case "time-millis", "org.apache.kafka.connect.data.Time", "io.debezium.time.Time" ->
           time(base, TimeUnit.MILLISECONDS);
       case "time-micros", "io.debezium.time.MicroTime" -> time(base, TimeUnit.MICROSECONDS);
@@ -69,7 +96,31 @@ public final class Conversions {
   }
 
   private static Shape timestamp(Shape base, Scalar type, TimeUnit unit) {
-    return base.as(type, number -> toMicros((Number) number, unit));
+    return base.as(
+        type,
+        value -> {
+          long number = ((Number) value).longValue();
+          if (number == INFINITY
+              || number == NEGATIVE_INFINITY
+              || number == Long.MAX_VALUE
+              || number == Long.MIN_VALUE) {
+            throw new DateTimeException("infinite");
+          }
+          return finite(toMicros((Number) value, unit));
+        });
+  }
+
+  /// The value of a [Scalar#DATE]. Errors: `DateTimeException`.
+  public static int date(long epochDay) {
+    if (epochDay < DAY_MIN || epochDay > DAY_MAX) {
+      throw new DateTimeException("its year has more than five digits");
+    }
+    return (int) epochDay;
+  }
+
+  private static long finite(long micros) {
+    var _ = date(Math.floorDiv(micros, MICROS_PER_DAY));
+    return micros;
   }
 
   private static Shape time(Shape base, TimeUnit unit) {
@@ -108,8 +159,7 @@ public final class Conversions {
           base.as(
               Scalar.DATE,
               text ->
-                  Math.toIntExact(
-                      LocalDate.parse((String) text, DateTimeFormatter.ISO_DATE).toEpochDay()));
+                  date(LocalDate.parse((String) text, DateTimeFormatter.ISO_DATE).toEpochDay()));
       case "io.debezium.time.IsoTime" ->
           base.as(
               Scalar.STRING,
@@ -125,21 +175,45 @@ public final class Conversions {
     };
   }
 
-  /// Text without an offset, which Python often writes, is taken as UTC.
-  private static long parseTimestamp(Object text) {
-    TemporalAccessor parsed =
-        DateTimeFormatter.ISO_DATE_TIME.parse(((String) text).replace(' ', 'T'));
-    ZoneOffset offset =
-        parsed.isSupported(ChronoField.OFFSET_SECONDS) ? ZoneOffset.from(parsed) : ZoneOffset.UTC;
+  /// Text without an offset, which Python often writes, is taken as UTC. A leap second is the first
+  /// second of the next minute, as in Unix time.
+  private static long parseTimestamp(Object value) {
+    String text = (String) value;
+    Matcher parts = TIMESTAMP_TEXT.matcher(text);
+    if (!parts.matches()) {
+      throw new DateTimeException("not a timestamp");
+    }
+    long minute =
+        LocalDateTime.of(
+                group(text, parts, 1),
+                group(text, parts, 2),
+                group(text, parts, 3),
+                group(text, parts, 4),
+                group(text, parts, 5))
+            .toEpochSecond(ZoneOffset.UTC);
+    int nanos = group(text, parts, 7);
+    for (int digits = parts.end(7) - parts.start(7); digits < 9; digits++) {
+      nanos *= 10;
+    }
+    int offset =
+        group(text, parts, 9) * 3_600 + group(text, parts, 10) * 60 + group(text, parts, 11);
     return micros(
-        LocalDateTime.from(parsed).toEpochSecond(offset), parsed.get(ChronoField.NANO_OF_SECOND));
+        minute + group(text, parts, 6) + ("-".equals(parts.group(8)) ? offset : -offset), nanos);
+  }
+
+  /// 0 if the group is absent or empty.
+  private static int group(String text, Matcher parts, int group) {
+    int from = parts.start(group);
+    int to = parts.end(group);
+    return from == to ? 0 : Integer.parseInt(text, from, to, 10);
   }
 
   /// Errors: `ArithmeticException`, `DateTimeException`.
   public static long micros(long seconds, int nanos) {
-    return Math.addExact(
-        Math.multiplyExact(seconds, 1_000_000),
-        ChronoField.NANO_OF_SECOND.checkValidValue(nanos) / 1_000);
+    return finite(
+        Math.addExact(
+            Math.multiplyExact(seconds, 1_000_000),
+            ChronoField.NANO_OF_SECOND.checkValidValue(nanos) / 1_000));
   }
 
   private static Shape variableScale(List<Shape.Field> fields, Shape base) {
@@ -152,12 +226,18 @@ public final class Conversions {
     return new Shape.Encoded(
         Scalar.STRING,
         (value, budget) -> {
-          if (base.decode(value, budget) instanceof Object[] parts
-              && fields.getFirst().shape().decode(parts[0], budget) instanceof Integer scale
-              && fields.getLast().shape().decode(parts[1], budget) instanceof ByteBuffer bytes) {
-            return text(unscaled(bytes, scale), budget);
+          String reason = "a decimal lacks its scale or its value";
+          try {
+            if (base.decode(value, budget) instanceof Object[] parts
+                && fields.getFirst().shape().decode(parts[0], budget) instanceof Integer scale
+                && fields.getLast().shape().decode(parts[1], budget) instanceof ByteBuffer bytes
+                && isReadable(bytes)) {
+              return text(unscaled(bytes, scale), budget);
+            }
+          } catch (Misfit part) {
+            reason = part.reason();
           }
-          throw new InvalidValue("a decimal lacks its scale or its value");
+          throw new Misfit(reason, new Shaped(base, value));
         });
   }
 
@@ -178,8 +258,9 @@ public final class Conversions {
               return scaled;
             }
           }
-          throw new InvalidValue(
-              "%s does not fit decimal(%s, %s)".formatted(Messages.brief(given), precision, scale));
+          throw new Misfit(
+              "%s does not fit decimal(%s, %s)".formatted(Messages.brief(given), precision, scale),
+              new Shaped(Scalar.JSON, DecimalNode.valueOf(given)));
         });
   }
 
@@ -193,11 +274,15 @@ public final class Conversions {
 
   /// Reads an unscaled value in big-endian two's complement. Errors: [InvalidValue].
   public static BigDecimal unscaled(ByteBuffer bytes, int scale) {
-    if (!bytes.hasRemaining() || bytes.remaining() > DECIMAL_BYTES_MAX) {
+    if (!isReadable(bytes)) {
       throw new InvalidValue("a decimal has " + bytes.remaining() + " bytes");
     }
     return new BigDecimal(
         new BigInteger(bytes.array(), bytes.arrayOffset(), bytes.remaining()), scale);
+  }
+
+  private static boolean isReadable(ByteBuffer unscaled) {
+    return unscaled.hasRemaining() && unscaled.remaining() <= DECIMAL_BYTES_MAX;
   }
 
   /// Like [JsonText#utf8], but fast for valid text.

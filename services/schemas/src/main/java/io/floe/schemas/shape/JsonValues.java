@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.floe.schemas.format.InvalidValue;
 import io.floe.schemas.format.Messages;
+import io.floe.schemas.format.Misfit;
 import io.floe.schemas.format.Shape;
 import io.floe.schemas.format.Shape.Scalar;
+import io.floe.schemas.format.Shaped;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,28 +26,22 @@ public final class JsonValues {
   public static final Shape BOOLEAN =
       scalar(Scalar.BOOLEAN, node -> expect(node.isBoolean(), "a boolean", node).booleanValue());
   public static final Shape LONG = scalar(Scalar.LONG, JsonValues::integer);
-  public static final Shape DOUBLE =
-      scalar(
-          Scalar.DOUBLE,
-          node ->
-              isNotFinite(node)
-                  ? Double.parseDouble(node.asText())
-                  : finite(exact(node).doubleValue()));
+  public static final Shape DOUBLE = scalar(Scalar.DOUBLE, JsonValues::toDouble);
   public static final Shape STRING =
       scalar(
-          Scalar.STRING, node -> unicode(expect(node.isTextual(), "a string", node).textValue()));
+          Scalar.STRING,
+          node -> unicode(expect(node.isTextual(), "a string", node).textValue(), node));
 
   static final Shape INT = scalar(Scalar.INT, node -> Math.toIntExact(integer(node)));
-  static final Shape FLOAT =
-      scalar(
-          Scalar.FLOAT,
-          node ->
-              isNotFinite(node)
-                  ? Float.parseFloat(node.asText())
-                  : (float) finite(exact(node).floatValue()));
+  static final Shape FLOAT = scalar(Scalar.FLOAT, JsonValues::toFloat);
   static final Shape BYTES = scalar(Scalar.BYTES, JsonValues::bytes);
 
   private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
+
+  /// Every decimal with this many digits survives a double, unless its exponent is extreme.
+  private static final int DOUBLE_DIGITS = 15;
+
+  private static final int DOUBLE_SCALE_MAX = 290;
 
   private JsonValues() {}
 
@@ -69,7 +65,9 @@ public final class JsonValues {
         new Shape.MapOf(Scalar.STRING, values),
         (value, _) -> {
           Map<String, @Nullable JsonNode> entries = new LinkedHashMap<>();
-          object(value).forEachEntry((key, each) -> entries.put(unicode(key), orNull(each)));
+          object(value)
+              .forEachEntry(
+                  (key, each) -> entries.put(unicode(key, (JsonNode) value), orNull(each)));
           return entries;
         });
   }
@@ -105,7 +103,11 @@ public final class JsonValues {
   static Shape decimal(int precision, int scale) {
     return scalar(
         Conversions.decimal(precision, scale),
-        node -> node.isTextual() ? Conversions.unscaled(bytes(node), scale) : exact(node));
+        // "NaN" and "Infinity" happen to be base64.
+        node ->
+            node.isTextual() && !isNotFinite(node)
+                ? Conversions.unscaled(bytes(node), scale)
+                : exact(node));
   }
 
   /// An array of a key and a value, as a struct.
@@ -144,11 +146,35 @@ public final class JsonValues {
     return node.isDouble() || (node.isTextual() && NOT_FINITE.contains(node.textValue()));
   }
 
-  private static double finite(double number) {
-    if (Double.isInfinite(number)) {
+  private static double toDouble(JsonNode node) {
+    if (isNotFinite(node)) {
+      return Double.parseDouble(node.asText());
+    }
+    BigDecimal given = exact(node);
+    double nearest = given.doubleValue();
+    if (given.precision() > DOUBLE_DIGITS || Math.abs((long) given.scale()) > DOUBLE_SCALE_MAX) {
+      requireUnchanged(node, nearest);
+    }
+    return nearest;
+  }
+
+  private static float toFloat(JsonNode node) {
+    if (isNotFinite(node)) {
+      return Float.parseFloat(node.asText());
+    }
+    float nearest = exact(node).floatValue();
+    requireUnchanged(node, nearest);
+    return nearest;
+  }
+
+  /// A number is unchanged if the shortest text of its nearest value gives it back, as for 0.1.
+  private static void requireUnchanged(JsonNode node, Number nearest) {
+    if (Double.isInfinite(nearest.doubleValue())) {
       throw new ArithmeticException();
     }
-    return number;
+    if (new BigDecimal(nearest.toString()).compareTo(node.decimalValue()) != 0) {
+      throw new Misfit("its type would round it", new Shaped(Scalar.JSON, node), nearest);
+    }
   }
 
   private static ByteBuffer bytes(JsonNode node) {
@@ -160,9 +186,11 @@ public final class JsonValues {
     }
   }
 
-  private static String unicode(String text) {
+  private static String unicode(String text, JsonNode whole) {
     if (ShapeJson.unpairedSurrogate(text, 0) >= 0) {
-      throw new InvalidValue("its text has an unpaired surrogate, which is not valid Unicode");
+      throw new Misfit(
+          "its text has an unpaired surrogate, which is not valid Unicode",
+          new Shaped(Scalar.JSON, whole));
     }
     return text;
   }
@@ -171,7 +199,8 @@ public final class JsonValues {
     if (!isMet) {
       String found =
           node.isValueNode() ? Messages.brief(node) : node.isArray() ? "an array" : "an object";
-      throw new InvalidValue("expected " + expected + ", but found " + found);
+      throw new Misfit(
+          "expected " + expected + ", but found " + found, new Shaped(Scalar.JSON, node));
     }
     return node;
   }

@@ -6,6 +6,7 @@ import io.floe.schemas.format.BoundedText;
 import io.floe.schemas.format.InvalidValue;
 import io.floe.schemas.format.JsonText;
 import io.floe.schemas.format.Messages;
+import io.floe.schemas.format.Misfit;
 import io.floe.schemas.format.Shape;
 import io.floe.schemas.format.Shape.Scalar;
 import io.floe.schemas.format.Shaped;
@@ -23,7 +24,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Prints a typed value as JSON. Bytes are base64, times are ISO 8601, and null fields are left
-/// out. Objects and arrays that came as JSON keep their content.
+/// out. Objects and arrays that came as JSON keep their content, and so does a [Misfit].
 public final class ShapeJson {
   private final JsonGenerator out;
   private final ValueBudget budget;
@@ -53,7 +54,7 @@ public final class ShapeJson {
     switch (shape) {
       case Shape.Encoded _ when value instanceof JsonNode node && node.isContainerNode() ->
           out.writeTree(node);
-      case Shape.Encoded _ -> write(shape.decoded(), shape.decode(value, budget), depth);
+      case Shape.Encoded _ -> encoded(shape, value, depth);
       case Shape.Retyped retyped -> write(retyped.former(), value, depth);
       case Shape.Decimal _ -> out.writeNumber((BigDecimal) value);
       case Scalar scalar -> scalar(scalar, value, depth);
@@ -66,24 +67,43 @@ public final class ShapeJson {
       }
       case Shape.MapOf map -> {
         out.writeStartObject();
-        for (Map.Entry<?, ?> entry : ((Map<?, ?>) value).entrySet()) {
-          out.writeFieldName(String.valueOf(entry.getKey()));
-          write(map.value(), entry.getValue(), depth + 1);
-        }
+        entries(map.value(), (Map<?, ?>) value, depth);
         out.writeEndObject();
       }
       case Shape.Struct struct -> {
         out.writeStartObject();
+        Object[] values = (Object[]) value;
         int position = 0;
         for (Shape.Field field : struct.fields()) {
-          Object each = ((Object[]) value)[position++];
+          Object each = values[position++];
           if (each != null) {
             out.writeFieldName(field.name());
             write(field.shape(), each, depth + 1);
           }
         }
+        if (values.length > position && values[position] instanceof Map<?, ?> others) {
+          entries(Scalar.JSON, others, depth);
+        }
         out.writeEndObject();
       }
+    }
+  }
+
+  private void encoded(Shape shape, Object value, int depth) throws IOException {
+    Object decoded;
+    try {
+      decoded = shape.decode(value, budget);
+    } catch (Misfit misfit) {
+      write(misfit.original().shape(), misfit.original().value(), depth);
+      return;
+    }
+    write(shape.decoded(), decoded, depth);
+  }
+
+  private void entries(Shape values, Map<?, ?> map, int depth) throws IOException {
+    for (Map.Entry<?, ?> entry : map.entrySet()) {
+      out.writeFieldName(String.valueOf(entry.getKey()));
+      write(values, entry.getValue(), depth + 1);
     }
   }
 

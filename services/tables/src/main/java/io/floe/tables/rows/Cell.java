@@ -2,6 +2,7 @@ package io.floe.tables.rows;
 
 import io.floe.schemas.format.InvalidValue;
 import io.floe.schemas.format.Messages;
+import io.floe.schemas.format.Misfit;
 import io.floe.schemas.format.Shape;
 import io.floe.schemas.format.Shaped;
 import io.floe.schemas.format.ValueBudget;
@@ -24,7 +25,7 @@ interface Cell {
   final class Context {
     final ValueBudget budget;
 
-    /// The parts of the value just converted that have no column, as a value of [Scalar#JSON].
+    /// The parts of the value just converted that no column holds, as a value of [Scalar#JSON].
     private @Nullable Object rest;
 
     Context(ValueBudget budget) {
@@ -50,12 +51,21 @@ interface Cell {
     }
   }
 
+  /// A [Misfit] leaves its original to `_json`, and null or its nearest value to the column.
   static Cell decoding(Shape shape, Cell next) {
     if (!(shape instanceof Shape.Encoded encoded)) {
       return next;
     }
     return (value, context) -> {
-      Object decoded = encoded.decode(value, context.budget);
+      Object decoded;
+      try {
+        decoded = encoded.decode(value, context.budget);
+      } catch (Misfit misfit) {
+        Object nearest = misfit.nearest();
+        Object stored = nearest == null ? null : next.convert(nearest, context);
+        context.rest = misfit.original();
+        return stored;
+      }
       return decoded == null ? null : next.convert(decoded, context);
     };
   }

@@ -146,26 +146,9 @@ final class RowConverterTest {
     refused(table.add("{} {}"), "more follows");
     refused(table.add("[".repeat(10_000)), "levels");
     refused(table.add(new byte[] {'"', -1, '"'}), "not UTF-8");
-    table.json(
-        "'a':{'type':'integer'},'n':{'type':'number'},'s':{'type':'string'},'t':{'type':'string','format':'date-time'},'d':{'title':'org.apache.kafka.connect.data.Decimal','connect.parameters':{'scale':'1'}}");
+    table.json("'a':{'type':'integer'}");
     table.nextRound();
-    refused(table.add("{'a':'1'}"), "field a: expected a number, but found \"1\" (schema 1)");
-    for (String property :
-        List.of(
-            "'a':1.5",
-            "'a':1e999999999",
-            "'a':1e-999999999",
-            "'a':9223372036854775808",
-            "'n':1e999",
-            "'t':'infinity'",
-            "'t':'+999999-01-01T00:00:00Z'")) {
-      refused(table.add("{" + property + "}"), "out of range");
-    }
-    refused(table.add("{'d':1e999999999}"), "does not fit");
-    refused(table.add("{'d':0.25}"), "does not fit");
-    refused(table.add("{'s':'\\ud800'}"), "surrogate");
-    refused(table.add("{'a':1,'a':2}"), "twice");
-    refused(table.add("[]"), "expected an object");
+    refused(table.add("{'a':1,'a':2}"), "twice (schema 1)");
   }
 
   @Test
@@ -174,16 +157,6 @@ final class RowConverterTest {
     refused(table.addHex(text, "feffffff0f"), "ends before");
     refused(table.addHex(text, "0000"), "left over");
     refused(table.addHex(text, "02ff"), "not UTF-8");
-    refused(
-        table.add(
-            table.avro("t {'type':'long','logicalType':'timestamp-millis'}"),
-            "{'t':9223372036854775807}"),
-        "field t: 9223372036854775807");
-
-    refused(
-        table.addHex(
-            table.avro("d {'type':'bytes','logicalType':'decimal','precision':2}"), "0264"),
-        "100 does not fit decimal(2, 0)");
     refused(table.addHex(table.avro("next ['null','R']"), "02".repeat(100_000)), "nested");
   }
 
