@@ -110,7 +110,11 @@ final class ProtoValues implements Shape.Decoder {
       case UINT64, FIXED64 -> BigDecimal.ZERO;
       case STRING -> "";
       case BYTES -> ByteBuffer.allocate(0);
-      case MESSAGE, GROUP -> ByteString.EMPTY;
+      // A map entry may lack its value, but no empty message has required fields.
+      case MESSAGE, GROUP ->
+          field.getMessageType().getFields().stream().anyMatch(FieldDescriptor::isRequired)
+              ? null
+              : ByteString.EMPTY;
       case ENUM -> ((EnumValueDescriptor) field.getDefaultValue()).getName();
       default -> field.getDefaultValue();
     };

@@ -183,6 +183,17 @@ final class OddValuesTest {
   }
 
   @Test
+  void aMapEntryWithoutItsValueLacksNoRequiredField() {
+    table.addHex(
+        table.register(
+            TestTable.SUBJECT,
+            SchemaFormat.PROTOBUF,
+            "syntax = 'proto2'; message M { map<string, N> m = 1; } message N { required int32 n = 1; }"),
+        "00 0a03 0a0178");
+    assertThat(table.rows()).containsExactly("(m=[x:null])");
+  }
+
+  @Test
   void aValueThatIsNoObjectIsKeptWhole() {
     table.add(table.json("'a':{'type':'integer'}"), "[1]");
     assertThat(table.rows()).containsExactly("(_json=[1])");
