@@ -3,7 +3,10 @@ package io.floe.schemas;
 import io.floe.model.batch.RecordCursor;
 import io.floe.model.batch.ValueCheck;
 import io.floe.model.schema.ValueChecks;
+import io.floe.schemas.format.InvalidValue;
+import io.floe.schemas.format.JsonText;
 import io.floe.schemas.format.Messages;
+import io.floe.schemas.shape.JsonTrees;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -18,6 +21,10 @@ final class BatchValueCheck implements ValueCheck {
   /// Errors quote names from values, and reach logs and terminals.
   private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
+  private static final String NO_SCHEMA =
+      "the topic has floe.schema.validation, but the value names no schema: ";
+  private static final String DETAILS_HIDDEN = "; the details need DESCRIBE for its subject";
+
   private final RegistryValueChecks registry;
   private final ValueChecks.Request request;
   private final PayloadChecks.@Nullable Batch payloads;
@@ -25,6 +32,7 @@ final class BatchValueCheck implements ValueCheck {
   private final Map<Name, Integer> ids = new HashMap<>();
   private Name probe = new Name();
   private int lastAllowedId = -1;
+  private int plainSchemaId = -1;
   private int problemsLeft = PROBLEMS_MAX;
   private boolean hasMissedSchema;
 
@@ -44,9 +52,9 @@ final class BatchValueCheck implements ValueCheck {
       return null;
     }
     if (!frame.readValue(record)) {
-      return refuse(
-          "the topic has floe.schema.validation, but the value names no schema: "
-              + frame.problem());
+      return payloads == null || frame.isInHeader()
+          ? refuse(NO_SCHEMA + frame.problem())
+          : problemOfPlain(payloads, record);
     }
     int id = frame.id() == lastAllowedId ? lastAllowedId : allowedId();
     if (id == 0) {
@@ -67,12 +75,57 @@ final class BatchValueCheck implements ValueCheck {
     return id;
   }
 
-  /// Reads the same whether or not another subject has the schema.
-  private String missed() {
+  /// Checks a value that names no schema against the one by which a table reads it.
+  private @Nullable String problemOfPlain(PayloadChecks.Batch checks, RecordCursor record) {
+    if (plainSchemaId < 0) {
+      plainSchemaId = Versions.latestJsonSchemaId(request.state(), request.subjects());
+    }
+    byte[] value = new byte[record.valueSize()];
+    record.buffer().get(record.valuePosition(), value);
+    String refusal;
+    if (plainSchemaId == 0) {
+      refusal = NO_SCHEMA + frame.problem() + ", and the topic's subjects have no JSON Schema";
+    } else {
+      String problem = checks.problemOfPlain(request.state(), plainSchemaId, value);
+      if (problem == null) {
+        return null;
+      }
+      if (checks.isExhausted()) {
+        problemsLeft = 0;
+        return TOO_MUCH_WORK;
+      }
+      refusal =
+          "the value names no schema, and does not match the topic's latest JSON Schema"
+              + (mayRead(plainSchemaId)
+                  ? ", id " + plainSchemaId + ": " + problem
+                  : DETAILS_HIDDEN);
+    }
+    // A version that this node has not seen yet may allow any JSON.
+    if (!hasMissedSchema && isJson(value)) {
+      noteMiss();
+    }
+    return refuse(refusal);
+  }
+
+  private static boolean isJson(byte[] value) {
+    try {
+      JsonTrees.checked(JsonText.utf8(value));
+      return true;
+    } catch (InvalidValue _) {
+      return false;
+    }
+  }
+
+  private void noteMiss() {
     hasMissedSchema = true;
     if (request.isFirstAttempt()) {
       problemsLeft = 0;
     }
+  }
+
+  /// Reads the same whether or not another subject has the schema.
+  private String missed() {
+    noteMiss();
     return refuse(
         "the value's schema "
             + schemaName()
@@ -91,12 +144,14 @@ final class BatchValueCheck implements ValueCheck {
       problemsLeft = 0;
       return TOO_MUCH_WORK;
     }
-    boolean mayRead =
-        request.state().uses(id).stream().anyMatch(use -> request.maySee().test(use.subject()));
     return refuse(
         "the value does not match schema "
             + schemaName()
-            + (mayRead ? ": " + problem : "; the details need DESCRIBE for its subject"));
+            + (mayRead(id) ? ": " + problem : DETAILS_HIDDEN));
+  }
+
+  private boolean mayRead(int id) {
+    return request.state().uses(id).stream().anyMatch(use -> request.maySee().test(use.subject()));
   }
 
   private String schemaName() {

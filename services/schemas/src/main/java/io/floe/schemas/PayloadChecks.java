@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -77,15 +78,30 @@ final class PayloadChecks {
 
     /// Why the frame's payload is no value of the schema, or null.
     @Nullable String problem(SchemaState state, int id, SchemaFrame frame) {
+      return problem(
+          state,
+          id,
+          loan -> loan.check().check(credited(frame.payload(loan.schema().format())), progress));
+    }
+
+    /// Why a value that names no schema does not match a JSON Schema, or null.
+    @Nullable String problemOfPlain(SchemaState state, int id, byte[] value) {
+      return problem(
+          state, id, loan -> ((JsonCheck) loan.check()).checkPlain(credited(value), progress));
+    }
+
+    private byte[] credited(byte[] payload) {
+      stepsLeft += STEPS_PER_BYTE * (payload.length + SchemaFrame.ID_BYTES);
+      return payload;
+    }
+
+    private @Nullable String problem(SchemaState state, int id, Consumer<Loan> check) {
       if (loans.isEmpty()) {
         // The wait for a decompressor does not count.
         deadlineNanos = nanoClock.getAsLong() + TIME_MAX.toNanos();
       }
       try {
-        Loan loan = loans.computeIfAbsent(id, _ -> borrow(state, id));
-        byte[] payload = frame.payload(loan.schema().format());
-        stepsLeft += STEPS_PER_BYTE * (payload.length + SchemaFrame.ID_BYTES);
-        loan.check().check(payload, progress);
+        check.accept(loans.computeIfAbsent(id, _ -> borrow(state, id)));
         return null;
       } catch (InvalidValue | SchemaRefusal e) {
         return Messages.of(e);

@@ -1,5 +1,6 @@
 package io.floe.schemas;
 
+import io.floe.model.schema.SchemaFormat;
 import io.floe.model.schema.SchemaRefusal;
 import io.floe.model.schema.SchemaRefusal.Cause;
 import io.floe.model.schema.SchemaRules;
@@ -41,6 +42,22 @@ public final class Versions {
       throw SchemaRules.unknownVersion(new SubjectVersion(name, number));
     }
     return version;
+  }
+
+  /// The id of the schema of values that name none: the latest live JSON Schema of the first
+  /// subject that has one. 0 if no subject has one.
+  public static int latestJsonSchemaId(SchemaState state, List<String> subjects) {
+    for (String name : subjects) {
+      Subject subject = state.subjects().get(name);
+      if (subject != null) {
+        for (Subject.Version version : subject.live().reversed()) {
+          if (state.schema(version).format() == SchemaFormat.JSON) {
+            return version.id();
+          }
+        }
+      }
+    }
+    return 0;
   }
 
   public static StoredSchema schema(SchemaState state, int id) {

@@ -6,6 +6,10 @@ import static io.floe.schemas.Examples.proto;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.sun.management.ThreadMXBean;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.Compression;
@@ -17,11 +21,14 @@ import io.floe.model.schema.SchemaChange;
 import io.floe.model.schema.SchemaFormat;
 import io.floe.model.schema.SchemaState;
 import io.floe.model.schema.ValueChecks;
+import io.floe.schemas.format.ValueBudget;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -29,6 +36,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
 
 /// What `floe.schema.validation` accepts, and what its errors say.
 final class ValueChecksTest {
@@ -39,6 +47,7 @@ final class ValueChecksTest {
   private boolean isFull = true;
   private boolean isFirstAttempt;
   private boolean maySee = true;
+  private boolean hasMissedSchema;
   private int id;
 
   private void register(String subject, ParsedSchema schema) {
@@ -71,10 +80,9 @@ final class ValueChecksTest {
         checks.open(
             new ValueChecks.Request(
                 state, List.of("a", SUBJECT), isFull, isFirstAttempt, _ -> maySee))) {
-      return RecordValidation.check(batch, 0, RecordRules.NONE, check)
-              instanceof RecordValidation.Invalid invalid
-          ? invalid.errors()
-          : List.of();
+      var result = RecordValidation.check(batch, 0, RecordRules.NONE, check);
+      hasMissedSchema = check.hasMissedSchema();
+      return result instanceof RecordValidation.Invalid invalid ? invalid.errors() : List.of();
     }
   }
 
@@ -90,6 +98,10 @@ final class ValueChecksTest {
 
   private String ofJson(String payload) {
     return problem(framed(id, Examples.quoted(payload).getBytes(UTF_8)));
+  }
+
+  private static ByteBuffer plain(String json) {
+    return ByteBuffer.wrap(Examples.quoted(json).getBytes(UTF_8));
   }
 
   private static ByteBuffer repeated(int count, ByteBuffer value) {
@@ -120,6 +132,109 @@ final class ValueChecksTest {
     assertThat(List.of(framed(1).limit(4), framed(-1), framed(0), ByteBuffer.allocate(0)))
         .allMatch(value -> problem(value).contains("names no schema"));
     assertThat(errors(repeated(500, framed(9)))).hasSize(BatchValueCheck.PROBLEMS_MAX);
+  }
+
+  @Test
+  void checksAValueWithoutAnIdAgainstTheLatestJsonSchemaOfTheFirstSubjectWithOne() {
+    register("a", avro(""));
+    assertThat(problem(plain("{}"))).contains("names no schema", "have no JSON Schema");
+    register(SUBJECT, json("{'required':['old']}"));
+    register(SUBJECT, json("{'required':['new']}"));
+    register(SUBJECT, avro("{'name':'n','type':'int'}"));
+    assertThat(problem(plain("{'new':1}"))).isEmpty();
+    assertThat(problem(plain("{'old':1}")))
+        .isEqualTo(
+            "the value names no schema, and does not match the topic's latest JSON Schema, id 3: required property 'new' not found");
+    assertThat(problem(plain("{'new':1}"), plain("x"))).contains("neither an id nor a GUID");
+
+    state = state.apply(new SchemaChange.Delete(SUBJECT, 3, false));
+    assertThat(problem(plain("{'old':1}"))).isEmpty();
+    register("a", json("{'required':['first']}"));
+    assertThat(problem(plain("{'old':1}"))).contains("'first'");
+    maySee = false;
+    assertThat(problem(plain("{}"))).contains("DESCRIBE").doesNotContain("first", "5");
+    isFull = false;
+    assertThat(problem(plain("{'first':1}"))).contains("names no schema");
+  }
+
+  @Test
+  void asksForANewerRegistryBeforeItRefusesJsonWithoutAnId() {
+    isFirstAttempt = true;
+    assertThat(errors(repeated(3, plain("{}")))).hasSize(1);
+    assertThat(hasMissedSchema).as("without a schema").isTrue();
+    register(SUBJECT, json("{'required':['n']}"));
+    assertThat(errors(repeated(3, plain("{}")))).hasSize(1);
+    assertThat(hasMissedSchema).as("with another schema").isTrue();
+    assertThat(errors(repeated(3, plain("{'n':1}")))).isEmpty();
+    assertThat(hasMissedSchema).isFalse();
+    assertThat(errors(repeated(3, plain("text")))).hasSize(3);
+    assertThat(hasMissedSchema).as("no schema allows it").isFalse();
+    isFirstAttempt = false;
+    assertThat(errors(repeated(3, plain("{}")))).hasSize(3);
+  }
+
+  @Test
+  void refusesConnectsEnvelopeWhichATableWouldReadByAnotherSchema() {
+    register(SUBJECT, json("{}"));
+    assertThat(List.of("{'type':'string'}", "null"))
+        .allMatch(
+            schema ->
+                problem(plain("{'schema':" + schema + ",'payload':1}"))
+                    .contains("schemas.enable=false"));
+    assertThat(problem(plain("{'schema':'v1','payload':1}"))).isEmpty();
+    assertThat(problem(plain("{'schema':null,'payload':1,'more':2}"))).isEmpty();
+    assertThat(ofJson("{'schema':null,'payload':1}")).isEmpty();
+  }
+
+  @Test
+  void valuesWithoutAnIdShareTheBatchsBudget() {
+    register(SUBJECT, json("{'allOf':[{'items':{'$ref':'#'}},{'items':{'$ref':'#'}}]}"));
+    assertThat(errors(repeated(2, plain("[".repeat(22) + "]".repeat(22)))))
+        .containsExactly(new RecordValidation.RecordError(0, ValueCheck.TOO_MUCH_WORK));
+  }
+
+  @Test
+  void acceptsALongTextUnderARepeatedGroup() {
+    for (String pattern : List.of("^(.|\\\\n)*$", "^(?:[a-z ]|\\\\r?\\\\n)+$")) {
+      register(SUBJECT, json("{'pattern':'" + pattern + "'}"));
+      assertThat(ofJson("'" + "some text\\n".repeat(1_000) + "'")).isEmpty();
+      assertThat(ofJson("'" + "some text\\n".repeat(105_000) + "'")).isEmpty();
+      assertThat(ofJson("'" + "some text\\n".repeat(1_000) + "\\r'")).contains("regex pattern");
+    }
+  }
+
+  @Test
+  void refusesWithoutLoggingIfAPatternCannotBeEvaluated() {
+    Logger logger = (Logger) LoggerFactory.getLogger("com.networknt");
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+    try {
+      register(SUBJECT, json("{'not':{'anyOf':[{'pattern':'('}]}}"));
+      assertThat(ofJson("'a'"))
+          .endsWith(": pattern ( is not a regular expression: a group is not closed");
+      register(SUBJECT, json("{'pattern':'^(.*a){20}b'}"));
+      assertThat(ofJson("'" + "a".repeat(60) + "'")).isEqualTo(ValueCheck.TOO_MUCH_WORK);
+    } finally {
+      logger.detachAppender(log);
+    }
+    assertThat(log.list).noneMatch(event -> event.getLevel().isGreaterOrEqual(Level.WARN));
+  }
+
+  @Test
+  void takesAvroBytesWithOrWithoutTheirLength() {
+    ParsedSchema bytes = Examples.parse(SchemaFormat.AVRO, "'bytes'");
+    register(SUBJECT, bytes);
+    Map.of("616263", "YWJj", "06616263", "YWJj", "", "", "00", "", "ff", "/w==", "040261", "AmE=")
+        .forEach(
+            (payload, base64) -> {
+              assertThat(ofHex(payload)).isEmpty();
+              assertThat(Examples.decode(bytes, payload)).isEqualTo("'" + base64 + "'");
+              assertThat(bytes.shapeReader().read(hex(payload), new ValueBudget(100)).value())
+                  .isEqualTo(ByteBuffer.wrap(Base64.getDecoder().decode(base64)));
+            });
+    assertThat(Examples.encode(bytes, "'YWJj'")).isEqualTo(hex("0000000007 616263"));
+    assertThat(Examples.encode(bytes, "'AmE='")).isEqualTo(hex("0000000007 040261"));
   }
 
   @Test

@@ -17,7 +17,7 @@ public interface ValueCheck extends AutoCloseable {
   /// Whether it decodes the values, which can take seconds.
   boolean isSlow();
 
-  /// Whether it has refused a schema id or GUID that a newer registry may allow.
+  /// Whether it has refused a value that a newer registry may allow.
   boolean hasMissedSchema();
 
   @Override

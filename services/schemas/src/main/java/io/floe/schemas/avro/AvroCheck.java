@@ -22,6 +22,9 @@ public final class AvroCheck implements PayloadCheck {
 
   @Override
   public void check(byte[] payload, Progress progress) {
+    if (BareBytes.isBare(root, payload)) {
+      return;
+    }
     path.clear();
     Walk walk = new Walk(payload, progress);
     try {

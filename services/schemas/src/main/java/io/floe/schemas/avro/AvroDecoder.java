@@ -37,6 +37,10 @@ final class AvroDecoder {
   }
 
   static void decode(Schema schema, byte[] payload, JsonGenerator out) throws IOException {
+    if (BareBytes.isBare(schema, payload)) {
+      out.writeBinary(payload);
+      return;
+    }
     AvroDecoder decoder = new AvroDecoder(payload, out);
     try {
       decoder.read(schema, 1);

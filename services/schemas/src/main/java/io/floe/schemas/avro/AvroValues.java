@@ -30,7 +30,10 @@ final class AvroValues {
   static @Nullable Object read(Schema schema, byte[] payload, ValueBudget budget) {
     AvroValues reader = new AvroValues(payload, budget);
     try {
-      Object value = reader.value(schema, 1);
+      Object value =
+          BareBytes.isBare(schema, payload)
+              ? reader.bytes(payload.length)
+              : reader.value(schema, 1);
       if (reader.in.hasRemaining()) {
         throw new InvalidValue(reader.in.remaining() + " of its bytes are left over");
       }

@@ -5,6 +5,7 @@ import io.floe.schemas.format.Messages;
 import io.floe.schemas.format.Progress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
@@ -15,7 +16,7 @@ final class Budget {
   private static final int DEPTH_MAX = 400;
   private static final int CHARS_PER_STEP = 50;
 
-  private final Map<String, Pattern> patterns = new HashMap<>();
+  private final Map<String, Predicate<String>> patterns = new HashMap<>();
   private final Progress progress;
   private long stepsLeft;
   private int chars;
@@ -41,11 +42,39 @@ final class Budget {
   boolean matches(String regex, String text) {
     step(0);
     try {
-      return patterns.computeIfAbsent(regex, Pattern::compile).matcher(new Counted(text)).find();
-    } catch (PatternSyntaxException _) {
-      throw new InvalidValue("pattern " + Messages.brief(regex) + " is not a regular expression");
+      return patterns.computeIfAbsent(regex, this::compile).test(text);
+    } catch (PatternSyntaxException e) {
+      throw new InvalidValue(
+          "pattern "
+              + Messages.brief(regex)
+              + " is not a regular expression: "
+              + e.getDescription());
     } catch (StackOverflowError _) {
       throw new InvalidValue("pattern " + Messages.brief(regex) + " is too complex to evaluate");
+    }
+  }
+
+  /// JSON Schema's dialect is JavaScript's. Schemas that were written for Java's validators also
+  /// have forms such as `(?i)` and `\A`, which JavaScript refuses or takes for plain letters.
+  private Predicate<String> compile(String regex) {
+    countChars(regex.length());
+    try {
+      return new JavaScriptPattern(PatternParser.parse(regex, false), this::countChars)::occursIn;
+    } catch (PatternSyntaxException _) {
+      try {
+        Pattern java = Pattern.compile(regex);
+        return text -> java.matcher(new Counted(text)).find();
+      } catch (PatternSyntaxException _) {
+        return new JavaScriptPattern(PatternParser.parse(regex, true), this::countChars)::occursIn;
+      }
+    }
+  }
+
+  private void countChars(int count) {
+    chars += count;
+    while (chars >= CHARS_PER_STEP) {
+      chars -= CHARS_PER_STEP;
+      step(0);
     }
   }
 
@@ -58,10 +87,7 @@ final class Budget {
 
     @Override
     public char charAt(int index) {
-      if (++chars == CHARS_PER_STEP) {
-        chars = 0;
-        step(0);
-      }
+      countChars(1);
       return text.charAt(index);
     }
 

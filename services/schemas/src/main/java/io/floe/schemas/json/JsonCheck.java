@@ -7,6 +7,7 @@ import io.floe.schemas.format.InvalidValue;
 import io.floe.schemas.format.JsonText;
 import io.floe.schemas.format.PayloadCheck;
 import io.floe.schemas.format.Progress;
+import io.floe.schemas.shape.ConnectShapes;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,35 @@ public final class JsonCheck implements PayloadCheck {
 
   @Override
   public void check(byte[] payload, Progress progress) {
+    validate(parse(payload, progress));
+  }
+
+  /// As [#check], for a value that names no schema. A table would read Connect's envelope by the
+  /// schema in it, which nobody has registered, so the envelope is refused.
+  public void checkPlain(byte[] payload, Progress progress) {
+    JsonNode value = parse(payload, progress);
+    if (isEnvelope(value)) {
+      throw new InvalidValue(
+          "it brings its own schema in Connect's envelope: set schemas.enable=false on the converter");
+    }
+    validate(value);
+  }
+
+  private static boolean isEnvelope(JsonNode value) {
+    if (value.size() != 2 || !value.has("schema") || !value.has("payload")) {
+      return false;
+    }
+    try {
+      if (!value.path("schema").isNull()) {
+        ConnectShapes.of(value.path("schema"));
+      }
+      return true;
+    } catch (InvalidValue _) {
+      return false;
+    }
+  }
+
+  private JsonNode parse(byte[] payload, Progress progress) {
     if (!progress.equals(current)) {
       current = progress;
       budget = new Budget(Long.MAX_VALUE, progress);
@@ -41,7 +71,10 @@ public final class JsonCheck implements PayloadCheck {
     }
     String text = JsonText.utf8(payload);
     JsonText.requireAtMost(VALUES_MAX, text);
-    JsonNode value = JsonText.parseValue(text, nodes);
+    return JsonText.parseValue(text, nodes);
+  }
+
+  private void validate(JsonNode value) {
     String problem = validator.problem(root, value, budget);
     if (problem != null) {
       throw new InvalidValue(

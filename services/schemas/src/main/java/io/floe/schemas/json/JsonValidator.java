@@ -9,6 +9,7 @@ import com.networknt.schema.ExecutionConfig;
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.OutputFormat;
 import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaException;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
@@ -69,12 +70,21 @@ final class JsonValidator {
     SchemaRegistryConfig config =
         SchemaRegistryConfig.builder()
             .preloadSchema(false)
-            .regularExpressionFactory(regex -> text -> budget.matches(regex, text))
+            .regularExpressionFactory(regex -> text -> matches(regex, text))
             .build();
     registry =
         SchemaRegistry.withDefaultDialect(
             SpecificationVersion.DRAFT_7,
             builder -> builder.schemaRegistryConfig(config).schemaLoader(new Places()));
+  }
+
+  private boolean matches(String regex, String text) {
+    try {
+      return budget.matches(regex, text);
+    } catch (InvalidValue e) {
+      // The validator logs any other exception as an error, with the text.
+      throw new SchemaException(e.reason());
+    }
   }
 
   /// Why a schema breaks the meta-schema of its draft, or null.
