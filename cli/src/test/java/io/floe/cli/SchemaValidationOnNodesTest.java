@@ -147,6 +147,7 @@ final class SchemaValidationOnNodesTest {
           .hasMessageContaining("is not registered under subject " + topic + "-value");
       if (mode.equals("full")) {
         assertThatThrownBy(() -> way.write(value(id, 0))).hasMessageContaining(RULE);
+        assertThatThrownBy(() -> way.write("{\"n\":0}")).hasMessageContaining(RULE);
       }
       accepted.add(value(id, mode.equals("full") ? 1 : 0));
       way.write(accepted.getLast());
@@ -235,10 +236,11 @@ final class SchemaValidationOnNodesTest {
               "__value_schema_id",
               HexFormat.of().parseHex("01" + guid.toString().replace("-", "")));
       producer.send(record).get();
+      send(producer, "{\"n\":1}").get();
       send(producer, null).get();
 
       alter("floe.schema.validation", "off");
-      assertThat(send(producer, "plain").get().offset()).isEqualTo(3);
+      assertThat(send(producer, "plain").get().offset()).isEqualTo(4);
     }
   }
 

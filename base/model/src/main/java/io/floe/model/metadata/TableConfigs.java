@@ -57,8 +57,8 @@ public final class TableConfigs {
           ValueType.STRING,
           OFF,
           List.of(OFF, "id", "full"),
-          "Refuses values that name no schema of the topic's subjects (id), and also those that do"
-              + " not match their schema (full).");
+          "Refuses values that name no schema of the topic's subjects (id), or that do not match"
+              + " their schema (full). With full, plain JSON must match the latest JSON Schema.");
   public static final TopicConfig SCHEMA_SUBJECTS =
       TopicConfig.word(
           "floe.schema.subjects",
