@@ -43,6 +43,15 @@
         <exclusion><groupId>javax.annotation</groupId><artifactId>javax.annotation-api</artifactId></exclusion>
       </exclusions>
     </dependency>
+    <!-- For its read options, which turn on the verification of checksums. -->
+    <dependency>
+      <groupId>org.apache.parquet</groupId>
+      <artifactId>parquet-hadoop</artifactId>
+      <exclusions>
+        <exclusion><groupId>commons-pool</groupId><artifactId>commons-pool</artifactId></exclusion>
+        <exclusion><groupId>javax.annotation</groupId><artifactId>javax.annotation-api</artifactId></exclusion>
+      </exclusions>
+    </dependency>
     <!-- For its direct executor, which keeps a commit off Iceberg's thread pool. -->
     <dependency><groupId>org.apache.iceberg</groupId><artifactId>iceberg-bundled-guava</artifactId></dependency>
     <!-- Parquet links against a few of Hadoop's classes, which need only the next three libraries. -->

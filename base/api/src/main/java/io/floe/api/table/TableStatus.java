@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param catalog empty for the built-in one
 /// @param location empty until the table is registered
-/// @param problem why it is failing or stopped, and what to do
+/// @param problem why it is failing or stopped, and what to do; or that its topic was deleted
 /// @param worker the node that writes it; null while there is none
 /// @param lagMillis the time since the table was last known to have all committed records; 0 unless
 ///   it is enabled

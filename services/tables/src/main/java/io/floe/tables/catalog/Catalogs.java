@@ -3,7 +3,9 @@ package io.floe.tables.catalog;
 import io.floe.model.table.TableRecord;
 import io.floe.tables.host.Warehouse;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,21 @@ public final class Catalogs implements AutoCloseable {
 
   public TableCatalog of(TableRecord table) {
     return table.catalog().isEmpty() ? new BuiltInCatalog(warehouse) : external(table.catalog());
+  }
+
+  /// A directory for a new table. Polaris accepts only one below the location of its namespace, so
+  /// that is the parent if the store contains it.
+  ///
+  /// @param others their sweeps and drops delete below their locations, so none becomes the parent
+  public String newLocation(String catalog, String table, Collection<TableRecord> others) {
+    Optional<String> namespace =
+        catalog.isEmpty() ? Optional.empty() : external(catalog).namespaceLocation();
+    return namespace
+        .flatMap(warehouse::directory)
+        .filter(
+            parent -> others.stream().noneMatch(each -> parent.startsWith(each.location() + "/")))
+        .map(parent -> parent + Warehouse.newDirectoryName(table))
+        .orElseGet(() -> warehouse.newLocation(table));
   }
 
   /// Logs in to a catalog, and checks that a table's name is free there.

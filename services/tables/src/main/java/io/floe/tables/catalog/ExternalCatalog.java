@@ -18,9 +18,11 @@ import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableOperations;
 import org.apache.iceberg.catalog.SessionCatalog;
 import org.apache.iceberg.catalog.TableIdentifier;
+import org.apache.iceberg.exceptions.ForbiddenException;
 import org.apache.iceberg.exceptions.NoSuchNamespaceException;
 import org.apache.iceberg.exceptions.NoSuchTableException;
 import org.apache.iceberg.exceptions.NotAuthorizedException;
+import org.apache.iceberg.exceptions.RESTException;
 import org.apache.iceberg.rest.HTTPClient;
 import org.apache.iceberg.rest.RESTClient;
 import org.apache.iceberg.rest.RESTSessionCatalog;
@@ -89,13 +91,31 @@ final class ExternalCatalog implements TableCatalog {
         .orElse(null);
   }
 
+  /// Creates the namespace if it is missing. Empty if the catalog tells no location for it.
+  Optional<String> namespaceLocation() {
+    return call(
+        catalog -> {
+          createNamespace(catalog);
+          try {
+            return Optional.ofNullable(
+                catalog.loadNamespaceMetadata(SESSION, profile.namespace()).get("location"));
+          } catch (ForbiddenException | UnsupportedOperationException _) {
+            return Optional.<String>empty();
+          }
+        });
+  }
+
+  private void createNamespace(RESTSessionCatalog catalog) {
+    if (!catalog.namespaceExists(SESSION, profile.namespace())) {
+      catalog.createNamespace(SESSION, profile.namespace());
+    }
+  }
+
   private TableOperations create(TableRecord table) {
     Table created =
         call(
             catalog -> {
-              if (!catalog.namespaceExists(SESSION, profile.namespace())) {
-                catalog.createNamespace(SESSION, profile.namespace());
-              }
+              createNamespace(catalog);
               return catalog
                   .buildTable(SESSION, id(table.name()), Columns.INITIAL)
                   .withPartitionSpec(TableLayout.spec(table))
@@ -127,9 +147,7 @@ final class ExternalCatalog implements TableCatalog {
     try {
       return request.apply(connect());
     } catch (RuntimeException e) {
-      if (e instanceof NotAuthorizedException
-          || e instanceof IllegalStateException
-          || connected == null) {
+      if (hasLoginEnded(e) || e instanceof IllegalStateException || connected == null) {
         disconnect();
       }
       String reason =
@@ -137,6 +155,14 @@ final class ExternalCatalog implements TableCatalog {
       throw TableFailures.unavailable(
           "catalog %s at %s: %s".formatted(profile.name(), profile.uri(), profile.redact(reason)));
     }
+  }
+
+  /// A catalog may answer an expired token with status 419, which Iceberg's client reports only in
+  /// the text of a general exception.
+  private static boolean hasLoginEnded(RuntimeException failure) {
+    return failure instanceof NotAuthorizedException
+        || (failure instanceof RESTException
+            && String.valueOf(failure.getMessage()).contains("(code: 419,"));
   }
 
   private synchronized RESTSessionCatalog connect() {

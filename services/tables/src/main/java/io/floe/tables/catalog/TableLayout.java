@@ -5,9 +5,12 @@ import io.floe.model.table.TableRecord;
 import io.floe.tables.host.TableFailures;
 import io.floe.tables.rows.Columns;
 import java.util.Map;
+import org.apache.iceberg.ManifestFile;
 import org.apache.iceberg.PartitionSpec;
+import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.io.FileIO;
 import org.apache.iceberg.types.Types;
 
 /// The Iceberg table that Floe creates, and what it requires of one that others may have changed.
@@ -49,12 +52,18 @@ public final class TableLayout {
       throw changed("its catalog has another table of this name");
     }
     if (!table.location().equals(metadata.location().replaceFirst("^file:/+", "file:///"))) {
-      throw changed("its catalog has moved it to " + metadata.location());
+      throw table.metadataLocation().isEmpty()
+          ? TableFailures.stopped(
+              "its catalog has created it at %s instead of %s; Floe needs a catalog that accepts a table's location. Set floe.table=off and run 'floe table drop'"
+                  .formatted(metadata.location(), table.location()))
+          : changed("its catalog has moved it to " + metadata.location());
     }
     if (metadata.formatVersion() != 2) {
-      throw changed("it has Iceberg format " + metadata.formatVersion() + " instead of 2");
+      throw TableFailures.stopped(
+          "it has Iceberg format %s instead of 2, which Floe cannot write; set floe.table=off and run 'floe table drop --keep-files', which keeps its rows. Rename it in its catalog before you enable a new table"
+              .formatted(metadata.formatVersion()));
     }
-    if (!metadata.specs().stream().allMatch(spec(table)::compatibleWith)) {
+    if (!spec(table).compatibleWith(metadata.spec())) {
       throw changed("its partitioning was changed");
     }
     for (Types.NestedField column : Columns.INITIAL.columns()) {
@@ -63,6 +72,25 @@ public final class TableLayout {
           || found.fieldId() != column.fieldId()
           || !found.type().equals(column.type())) {
         throw changed("its column " + column.name() + " was changed");
+      }
+    }
+  }
+
+  /// A table keeps every partitioning that it has had, but only those of its live files matter.
+  ///
+  /// Errors: stops a table that has a live file with another partitioning.
+  public static void requireFiles(TableRecord table, TableMetadata metadata, FileIO io) {
+    PartitionSpec own = spec(table);
+    Snapshot snapshot = metadata.currentSnapshot();
+    if (snapshot == null || metadata.specs().stream().allMatch(own::compatibleWith)) {
+      return;
+    }
+    for (ManifestFile manifest : snapshot.allManifests(io)) {
+      if ((manifest.hasAddedFiles() || manifest.hasExistingFiles())
+          && !own.compatibleWith(metadata.spec(manifest.partitionSpecId()))) {
+        throw TableFailures.stopped(
+            "it has files with another partitioning, of spec %s; rewrite them with the engine that wrote them"
+                .formatted(manifest.partitionSpecId()));
       }
     }
   }

@@ -1,13 +1,17 @@
 package io.floe.tables.files;
 
+import io.floe.api.table.TableException;
+import io.floe.tables.host.TableFailures;
 import io.floe.tables.rows.Columns;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.BitSet;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.iceberg.ContentFile;
 import org.apache.iceberg.DataFile;
@@ -24,11 +28,16 @@ import org.apache.iceberg.data.parquet.InternalReader;
 import org.apache.iceberg.data.parquet.InternalWriter;
 import org.apache.iceberg.deletes.PositionDelete;
 import org.apache.iceberg.deletes.PositionDeleteWriter;
+import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.io.DataWriter;
 import org.apache.iceberg.io.FileIO;
 import org.apache.iceberg.io.OutputFile;
+import org.apache.iceberg.mapping.NameMapping;
 import org.apache.iceberg.parquet.Parquet;
+import org.apache.iceberg.parquet.ParquetReader;
+import org.apache.parquet.ParquetReadOptions;
+import org.apache.parquet.conf.PlainParquetConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a table's data and delete files, and writes those of its next commit.
@@ -124,19 +133,56 @@ public record ParquetFiles(TableMetadata table, FileIO io) {
   }
 
   /// Shows every row, with its position.
+  ///
+  /// Errors: `TableException` that names the file, if it cannot be decoded or a page of these
+  /// columns has a wrong checksum.
   public void scan(ContentFile<?> file, Schema columns, ObjIntConsumer<StructLike> visitor) {
     int position = 0;
-    try (CloseableIterable<StructLike> rows =
-        Parquet.read(io.newInputFile(file.location(), file.fileSizeInBytes()))
-            .project(columns)
-            .createReaderFunc(type -> InternalReader.create(columns, type))
-            .build()) {
-      for (StructLike row : rows) {
-        visitor.accept(row, position++);
+    try (CloseableIterable<StructLike> reader = open(file, columns)) {
+      Iterator<StructLike> rows = reading(file, reader::iterator);
+      Supplier<StructLike> next = rows::next;
+      while (rows.hasNext()) {
+        visitor.accept(reading(file, next), position++);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    if (position != file.recordCount()) {
+      throw unreadable(file, "it has " + position + " rows instead of " + file.recordCount());
+    }
+  }
+
+  /// Iceberg's builder of readers cannot turn the verification on.
+  private CloseableIterable<StructLike> open(ContentFile<?> file, Schema columns) {
+    return new ParquetReader<>(
+        io.newInputFile(file.location(), file.fileSizeInBytes()),
+        columns,
+        ParquetReadOptions.builder(new PlainParquetConfiguration())
+            .usePageChecksumVerification()
+            .build(),
+        type -> InternalReader.create(columns, type),
+        NameMapping.empty(),
+        Expressions.alwaysTrue(),
+        /* reuseContainers= */ false,
+        /* caseSensitive= */ true);
+  }
+
+  /// Blames the file for a failure, unless the store has caused it.
+  private static <T> T reading(ContentFile<?> file, Supplier<T> step) {
+    try {
+      return step.get();
+    } catch (RuntimeException e) {
+      if (TableFailures.expected(e) != null) {
+        throw e;
+      }
+      throw unreadable(file, e.toString());
+    }
+  }
+
+  private static TableException unreadable(ContentFile<?> file, String reason) {
+    return TableFailures.unavailable(
+        "%s is damaged or in an unsupported format; restore it, or drop the table to rebuild it from the log: %s"
+            .formatted(file.location(), reason));
   }
 
   /// Top-level columns, in this order.

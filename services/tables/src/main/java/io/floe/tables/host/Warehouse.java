@@ -10,6 +10,7 @@ import io.floe.storage.objects.ObjectStoreException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 
@@ -29,8 +30,13 @@ public record Warehouse(ObjectStore store, String root, Path spool, StopSignal s
 
   /// A directory that no other table has had.
   public String newLocation(String topic) {
+    return root + newDirectoryName(topic);
+  }
+
+  /// The last part of a [#newLocation].
+  public static String newDirectoryName(String topic) {
     String name = topic.substring(0, Math.min(topic.length(), NAME_CHARS_MAX));
-    return root + name.replaceAll("[^A-Za-z0-9_-]", "_") + "-" + UUID.randomUUID();
+    return name.replaceAll("[^A-Za-z0-9_-]", "_") + "-" + UUID.randomUUID();
   }
 
   public long sizeBytes(String location) {
@@ -81,13 +87,28 @@ public record Warehouse(ObjectStore store, String root, Path spool, StopSignal s
             });
   }
 
-  /// The key of a location. Hadoop's writers spell the schemes in other ways.
+  /// The URL of a directory below the root, with its last `/`; empty for any other location.
+  public Optional<String> directory(String location) {
+    String url = canonical(location).replaceFirst("/$", "");
+    return contains(url) ? Optional.of(url + "/") : Optional.empty();
+  }
+
+  /// The key of a location.
   public String key(String location) {
-    String url = location.replaceFirst("^file:/+", "file:///").replaceFirst("^s3[an]:", "s3:");
-    if (!url.startsWith(root) || !ObjectKeys.isKey(url.substring(root.length()))) {
+    String url = canonical(location);
+    if (!contains(url)) {
       throw TableFailures.stopped(location + " is not below this node's floe.tables.url, " + root);
     }
     return url.substring(root.length());
+  }
+
+  /// Hadoop's writers spell the schemes in other ways.
+  private static String canonical(String location) {
+    return location.replaceFirst("^file:/+", "file:///").replaceFirst("^s3[an]:", "s3:");
+  }
+
+  private boolean contains(String url) {
+    return url.startsWith(root) && ObjectKeys.isKey(url.substring(root.length()));
   }
 
   private <T> T call(Request<T> request) {

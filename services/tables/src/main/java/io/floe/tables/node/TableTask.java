@@ -1,5 +1,7 @@
 package io.floe.tables.node;
 
+import static java.util.Objects.requireNonNull;
+
 import io.floe.api.table.TableException;
 import io.floe.model.Backoff;
 import io.floe.tables.host.TableFailures;
@@ -173,6 +175,17 @@ final class TableTask {
     TableException upkeep = upkeepProblem;
     String problem = upkeep == null ? null : "its maintenance fails: " + upkeep.getMessage();
     TableWorker known = worker;
+    TableView last = lastView;
+    if (known != null && last != null && last.hasOutlivedTopic()) {
+      long lag = known.knownLag(requireNonNull(last.record()));
+      problem =
+          lag == 0
+              ? null
+              : "it was behind by "
+                  + lag
+                  + (lag == 1 ? " offset" : " offsets")
+                  + " in its last round";
+    }
     return new TableCalls.Report(
         name,
         round == null ? problem : round.getMessage(),

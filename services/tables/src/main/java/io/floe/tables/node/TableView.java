@@ -12,6 +12,8 @@ import io.floe.model.metadata.TopicRecord;
 import io.floe.model.table.TableRecord;
 import io.floe.tables.host.TableHost;
 import io.floe.tables.work.TableWorker;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +55,11 @@ record TableView(String name, @Nullable TopicRecord topic, @Nullable TableRecord
   Optional<TopicRecord> source() {
     return Optional.ofNullable(topic)
         .filter(each -> record == null || each.id().equals(record.topic()));
+  }
+
+  /// Whether the table is only kept for its readers, after its topic was deleted.
+  boolean hasOutlivedTopic() {
+    return record != null && source().isEmpty() && !isEnabled() && !isDropping();
   }
 
   long intervalNanos() {
@@ -104,11 +111,31 @@ record TableView(String name, @Nullable TopicRecord topic, @Nullable TableRecord
         record == null ? requireNonNull(topic).config(TableConfigs.CATALOG) : record.catalog(),
         record == null ? "" : record.location(),
         state(report, committed != null),
-        report == null ? null : report.problem(),
+        problem(report == null ? null : report.problem(), committed),
         worker,
         report == null || !isEnabled() ? 0 : report.lagMillis(),
         committed == null ? null : committed.contents(),
         partitions);
+  }
+
+  /// The ends of a deleted topic are not stored, so nobody can confirm that its table is complete.
+  private @Nullable String problem(
+      @Nullable String reported, TableWorker.@Nullable Committed committed) {
+    if (!hasOutlivedTopic()) {
+      return reported;
+    }
+    String commit =
+        committed == null
+            ? ""
+            : " of "
+                + Instant.ofEpochMilli(committed.contents().committedAtMillis())
+                    .truncatedTo(ChronoUnit.SECONDS);
+    String lack =
+        requireNonNull(record).metadataLocation().isEmpty()
+            ? "its topic was deleted before the table's first commit"
+            : "its topic was deleted; any records that its last commit%s did not include are missing from the table"
+                .formatted(commit);
+    return reported == null ? lack : lack + "; " + reported;
   }
 
   private State state(TableCalls.@Nullable Report report, boolean isLoaded) {

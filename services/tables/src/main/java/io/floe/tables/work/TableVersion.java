@@ -55,6 +55,7 @@ final class TableVersion implements AutoCloseable {
     TableLayout.require(record, base);
     checkpoint = Checkpoint.of(record, base);
     io = new WarehouseIo(context.warehouse());
+    TableLayout.requireFiles(record, base, io);
     parquet = new ParquetFiles(base, io);
     operations = new PinnedOperations(base, io);
   }

@@ -51,6 +51,19 @@ public final class TableWorker {
     return ends;
   }
 
+  /// How many offsets below [#ends] the table lacks.
+  public long knownLag(TableRecord record) {
+    List<Long> known = ends;
+    Committed seen = committed;
+    // The record may trail an external catalog.
+    List<Long> loaded = seen == null ? List.of() : seen.offsets();
+    long lag = 0;
+    for (int i = 0; i < known.size(); i++) {
+      lag += Math.max(0, known.get(i) - (i < loaded.size() ? loaded.get(i) : record.offset(i)));
+    }
+    return lag;
+  }
+
   /// Runs a round. The first one registers the table.
   public Outcome convert() {
     MetadataState state = context.host().metadata();
@@ -60,12 +73,11 @@ public final class TableWorker {
       return new Outcome(false, false, null);
     }
     if (!state.tables().byName().containsKey(name)) {
-      context.change(
-          new TableChange.Create(
-              topic.id(),
-              mode,
-              topic.config(TableConfigs.CATALOG),
-              context.warehouse().newLocation(name)));
+      ends = List.of();
+      String catalog = topic.config(TableConfigs.CATALOG);
+      String location =
+          context.catalogs().newLocation(catalog, name, state.tables().byName().values());
+      context.change(new TableChange.Create(topic.id(), mode, catalog, location));
     }
     TableRecord record = context.table(name);
     ends = context.host().ends(context.topic(record));
@@ -111,6 +123,7 @@ public final class TableWorker {
   public void sweep() {
     try (TableVersion table = loadToChange(context.table(name))) {
       if (table.isCollected() && table.base.currentSnapshot() != null) {
+        SnapshotExpiry.requireValidProperties(table.base);
         OrphanSweep.run(table);
       }
     }

@@ -2,9 +2,12 @@ package io.floe.tables.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.api.table.TableStatus;
 import io.floe.tables.files.TableFileNames;
+import io.floe.tables.work.DeletedTopics;
 import io.floe.tables.work.MemoryTopic;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -85,5 +88,43 @@ final class TableTaskTest {
 
     assertThat(topic.store.objects).doesNotContainKey(orphan);
     assertThat(task.report().problem()).isNull();
+  }
+
+  @Test
+  void aTableWhoseTopicWasDeletedSaysThatItMayLackRecords() {
+    topic.put(0, "a");
+    pass(60);
+    assertThat(status().problem()).isNull();
+    topic.put(0, "b");
+
+    DeletedTopics.delete(topic);
+    pass(1);
+
+    assertThat(status().state()).isEqualTo(TableStatus.State.OFF);
+    assertThat(status().problem())
+        .matches(
+            "its topic was deleted; any records that its last commit of 2.*Z did not include are missing from the table");
+    assertThat(
+            TableView.of(topic.metadata(), MemoryTopic.NAME)
+                .status(null, null, List.of())
+                .problem())
+        .startsWith("its topic was deleted; any records");
+  }
+
+  @Test
+  void aTableWhoseTopicWasDeletedReportsTheLagThatItsWorkerSaw() {
+    topic.put(0, "a", "b");
+    topic.store.fails = _ -> true;
+    pass(60);
+    topic.store.fails = _ -> false;
+
+    DeletedTopics.delete(topic);
+    pass(1);
+
+    assertThat(status().problem()).endsWith("it was behind by 2 offsets in its last round");
+  }
+
+  private TableStatus status() {
+    return TableView.of(topic.metadata(), MemoryTopic.NAME).status(null, task.report(), List.of());
   }
 }

@@ -11,10 +11,16 @@ import io.floe.tables.work.RestCatalogServer.Fault;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.DataFiles;
 import org.apache.iceberg.DeleteFile;
 import org.apache.iceberg.FileMetadata;
+import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.catalog.TableIdentifier;
+import org.apache.iceberg.expressions.Expressions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -263,5 +269,186 @@ final class ExternalCatalogTest {
     var _ = server.hanging.thenRun(topic::close);
 
     assertThatThrownBy(topic::drain).hasMessageContaining("catalog lake at");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {401, 419})
+  void anExpiredTokenIsReplacedByANewLogin(int status) throws IOException {
+    server.token = "client-credentials-token:sub=floe";
+    profile(
+        "credential=floe:secret",
+        "oauth2-server-uri=" + server.uri() + "v1/oauth/tokens",
+        "token-refresh-enabled=false");
+    topic.commitEach("a");
+    server.expiredStatus = status;
+    assertThatThrownBy(() -> topic.commitEach("b")).hasMessageContaining("expired");
+
+    topic.drain();
+
+    assertThat(topic.rows()).containsExactly("a@0", "b@1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "min-snapshots-to-keep, 3, 4",
+    "max-snapshot-age-ms, 172800000, 5",
+    "max-snapshot-age-ms, 43200000, 2"
+  })
+  void expiryKeepsWhatTheTablesPropertiesRetain(String name, String value, int snapshots) {
+    topic.commitEach("a", "b", "c", "d");
+    foreign().updateProperties().set("history.expire." + name, value).commit();
+    topic.skewMillis = MemoryTopic.DAY;
+
+    topic.commitEach("e");
+
+    assertThat(foreign().snapshots()).hasSize(snapshots);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void expiryKeepsWhatABranchRetains(boolean isByAge) {
+    topic.commitEach("a", "b", "c");
+    var branch = foreign().manageSnapshots().createBranch("audit");
+    (isByAge
+            ? branch.setMaxSnapshotAgeMs("audit", 2 * MemoryTopic.DAY)
+            : branch.setMinSnapshotsToKeep("audit", 3))
+        .commit();
+    topic.commitEach("d", "e");
+    topic.skewMillis = MemoryTopic.DAY;
+
+    topic.commitEach("f");
+
+    assertThat(foreign().snapshots())
+        .extracting(Snapshot::sequenceNumber)
+        .containsExactly(1L, 2L, 3L, 5L, 6L);
+  }
+
+  @Test
+  void theTablesAgeLimitKeepsASnapshotThatWasRolledBack() {
+    topic.commitEach("a", "b");
+    foreign().updateProperties().set("history.expire.max-snapshot-age-ms", "172800000").commit();
+    foreign().manageSnapshots().rollbackTo(foreign().currentSnapshot().parentId()).commit();
+    topic.drain();
+    topic.skewMillis = MemoryTopic.DAY;
+
+    topic.commitEach("c");
+
+    assertThat(foreign().snapshots()).hasSize(4);
+  }
+
+  @Test
+  void anInvalidRetentionPropertyExpiresNothingAndFailsOnlyMaintenance() {
+    topic.commitEach("a", "b");
+    foreign().updateProperties().set("history.expire.max-snapshot-age-ms", "30d").commit();
+    topic.skewMillis = MemoryTopic.DAY;
+
+    topic.commitEach("c");
+
+    assertThat(foreign().snapshots()).hasSize(3);
+    assertThatThrownBy(topic.worker::sweep)
+        .hasMessageContaining("max-snapshot-age-ms is not a number");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"append", "upsert"})
+  void aTableContinuesOnceItsPartitioningIsRestored(String mode) throws Exception {
+    stop();
+    start(mode);
+    topic.commitEach("a");
+    foreign().updateSpec().addField(Columns.PARTITION).commit();
+    assertThatThrownBy(() -> topic.commitEach("b")).hasMessageContaining("undo that");
+    foreign().updateSpec().removeField(Columns.PARTITION).commit();
+
+    topic.drain();
+    topic.commitEach("c");
+    topic.skewMillis = MemoryTopic.DAY;
+    topic.maintain();
+    topic.worker.sweep();
+
+    assertThat(topic.rows()).containsExactly("a@0", "b@1", "c@2");
+    assertThat(topic.load().files()).hasSize(1);
+    assertThat(topic.verify()).isEmpty();
+  }
+
+  @Test
+  void aLiveFileWithAnotherPartitioningStopsTheTable() {
+    topic.commitEach("a");
+    String day = foreign().spec().fields().getFirst().name();
+    foreign().updateSpec().removeField(day).commit();
+    DataFile file =
+        DataFiles.builder(foreign().spec())
+            .withPath("s3://lake/other.parquet")
+            .withRecordCount(1)
+            .withFileSizeInBytes(1)
+            .build();
+    foreign().newAppend().appendFile(file).commit();
+    foreign().updateSpec().addField(day, Expressions.day(Columns.TIMESTAMP)).commit();
+    assertThatThrownBy(() -> topic.commitEach("b"))
+        .hasMessageContaining("files with another partitioning")
+        .matches(e -> TableFailures.isStop((TableException) e));
+
+    foreign().newDelete().deleteFile(file).commit();
+    topic.drain();
+    topic.maintain();
+
+    assertThat(topic.rows()).containsExactly("a@0", "b@1");
+    assertThat(topic.load().files()).hasSize(1);
+  }
+
+  @Test
+  void theAdviceForFormat3KeepsTheRows() {
+    topic.commitEach("a");
+    foreign().updateProperties().set("format-version", "3").commit();
+
+    assertThatThrownBy(topic::drain)
+        .hasMessageContaining("drop --keep-files")
+        .hasMessageNotContaining("undo");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "s3://lake/base/floe, s3://lake/base/floe/t-",
+    "s3://lake/base/floe/, s3://lake/base/floe/t-",
+    "s3://lake/, s3://lake/t-",
+    "s3://lakeside/floe, s3://lake/t-",
+    "s3://lake/../floe, s3://lake/t-"
+  })
+  void aTableLiesBelowItsNamespaceIfTheStoreContainsThat(String namespace, String start) {
+    server.backend.createNamespace(ID.namespace(), Map.of("location", namespace));
+    topic.store.objects.put("base/floe/neighbour/data/000000000001-floe-x.parquet", new byte[1]);
+    topic.commitEach("a");
+    assertThat(foreign().location()).startsWith(start).isEqualTo(topic.record().location());
+
+    topic.worker.sweep();
+    topic.edit(draft -> draft.removeTopic(topic.state.topic(MemoryTopic.NAME)));
+    topic.apply(new TableChange.BeginDrop(MemoryTopic.NAME, topic.record().version()));
+    topic.worker.finishDrop();
+
+    assertThat(topic.stored("")).singleElement().asString().contains("neighbour");
+  }
+
+  @Test
+  void noTableLiesInsideAnother() {
+    topic.commitEach("a");
+    server.backend.setProperties(ID.namespace(), Map.of("location", topic.record().location()));
+
+    assertThat(topic.context.catalogs().newLocation("lake", "u", List.of(topic.record())))
+        .startsWith("s3://lake/u-");
+  }
+
+  @Test
+  void aCatalogThatChoosesTheLocationItselfIsNamed() {
+    server.fault = Fault.REFUSES_COMMITS;
+    server.backend.createNamespace(ID.namespace());
+    assertThatThrownBy(topic::drain).hasMessageContaining("catalog lake at");
+    server.fault = Fault.NONE;
+    server
+        .backend
+        .buildTable(ID, Columns.INITIAL)
+        .withProperty("floe.location", topic.record().location())
+        .create();
+
+    assertThatThrownBy(topic::drain)
+        .hasMessageContaining("needs a catalog that accepts a table's location");
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.tables.rows.Columns;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.apache.iceberg.Snapshot;
@@ -149,5 +150,45 @@ final class MaintenanceTest {
     assertThat(SnapshotExpiry.expired(many.build(), later))
         .extracting(Snapshot::sequenceNumber)
         .containsExactly(1L, 3L);
+  }
+
+  @Test
+  void aMergeNamesADamagedFileAndCopiesNothing() {
+    topic.commitEach("a", "b", "a-key-to-damage");
+    String file = topic.stored(".parquet").getLast();
+    flipBit(file, "a-key-to-damage");
+
+    assertThatThrownBy(topic::maintain).hasMessageContainingAll(file + " is damaged", "CRC");
+    assertThat(topic.load().files()).hasSize(3);
+
+    flipBit(file, "`-key-to-damage");
+    topic.maintain();
+    assertThat(topic.rows()).containsExactly("a-key-to-damage@2", "a@0", "b@1");
+  }
+
+  @Test
+  void aDamagedDeleteFileIsNamed() {
+    topic = new MemoryTopic(directory, 1, "floe.table=upsert");
+    topic.put(0, "a", "b");
+    topic.drain();
+    topic.commitEach("b");
+    String file = topic.stored("-deletes.parquet").getFirst();
+    flipBit(file, "\1\0\0\0\0\0\0\0");
+
+    assertThatThrownBy(topic::rows).hasMessageContainingAll(file + " is damaged", "CRC");
+  }
+
+  @Test
+  void anOutageOfTheStoreIsNotReportedAsDamage() {
+    topic.commitEach("a", "b", "c");
+    topic.store.fails = key -> key.endsWith(".parquet");
+
+    assertThatThrownBy(topic::maintain).hasMessage("the object store failed: an outage");
+  }
+
+  /// Zstandard stores so short a page as it is, so only the checksum reveals the change.
+  private void flipBit(String file, String text) {
+    byte[] bytes = topic.store.objects.get(file);
+    bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf(text)] ^= 1;
   }
 }

@@ -36,6 +36,10 @@ final class RestCatalogServer {
   final CompletableFuture<Void> hanging = new CompletableFuture<>();
   volatile Fault fault = Fault.NONE;
   volatile String token = "first-secret";
+
+  /// The status of every request until the next login; 0 while the token is valid.
+  volatile int expiredStatus;
+
   private final CompletableFuture<Void> stopping = new CompletableFuture<>();
   private final GracefulHandler requests = new GracefulHandler();
   private final Server server =
@@ -64,7 +68,17 @@ final class RestCatalogServer {
         throws ServletException, IOException {
       String login = request.getHeader("Authorization");
       boolean isChange = request.getMethod().equals("POST");
-      if (fault == Fault.HANGS) {
+      if (request.getRequestURI().endsWith("/tokens")) {
+        expiredStatus = 0;
+      }
+      if (expiredStatus != 0) {
+        response.setStatus(expiredStatus);
+        response
+            .getWriter()
+            .write(
+                "{\"error\":{\"code\":%d,\"type\":\"Expired\",\"message\":\"expired\"}}"
+                    .formatted(expiredStatus));
+      } else if (fault == Fault.HANGS) {
         hanging.complete(null);
         stopping.join();
       } else if (!("Bearer " + token).equals(login)
