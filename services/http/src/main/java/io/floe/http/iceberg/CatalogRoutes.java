@@ -17,6 +17,7 @@ import io.floe.model.table.TableRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The routes of Iceberg's REST catalog API that a reader needs. They ignore unknown parameters,
@@ -27,6 +28,14 @@ public final class CatalogRoutes {
   private static final String FLOE = "floe";
   private static final List<String> LEVELS = List.of(FLOE);
   private static final char LEVEL_SEPARATOR = 0x1f;
+
+  /// What Iceberg and Spark append to a table's name for its metadata tables and versions.
+  private static final Pattern TABLE_PART =
+      Pattern.compile(
+          "(all_)?(entries|manifests|(data_|delete_)?files)|history|snapshots|refs|partitions"
+              + "|metadata_log_entries|position_deletes|changes"
+              + "|(branch|tag|snapshot_id|at_timestamp)_.+",
+          Pattern.CASE_INSENSITIVE);
 
   private static final String NAMESPACES = "/namespaces";
   private static final String NAMESPACE = NAMESPACES + "/{namespace}";
@@ -129,20 +138,35 @@ public final class CatalogRoutes {
     return new Loaded(file.location(), file.json(), Map.of());
   }
 
+  /// ClickHouse splits a name at its last dot, so it asks for `shop.orders` as the table `orders`
+  /// in the namespace `floe.shop`.
+  ///
   /// For `floe.orders.snapshots`, a client first asks for a table `snapshots` in the namespace
   /// `floe.orders`. It goes on to `orders` only if that table is unknown, so the answer must be
   /// neither a denial nor an unknown namespace.
   private static String tableName(Call call) {
-    String namespace = call.path("namespace");
-    if (!namespace.equals(FLOE)) {
-      throw new Problem(
-          404,
-          "unknown-table",
-          "there is no table %s in the namespace %s; all tables are in '%s', and a name with dots must be quoted"
-              .formatted(
-                  Problem.quote(call.path("table")), Problem.quote(dotted(namespace)), FLOE));
+    String namespace = dotted(call.path("namespace"));
+    String table = call.path("table");
+    if (namespace.equals(FLOE)) {
+      return table;
     }
-    return call.path("table");
+    if (namespace.startsWith(FLOE + ".")) {
+      String start = namespace.substring(FLOE.length() + 1);
+      boolean isPartOfTable = TABLE_PART.matcher(table).matches() && isReadable(call, start);
+      if (!isPartOfTable && isReadable(call, start + "." + table)) {
+        return start + "." + table;
+      }
+    }
+    throw new Problem(
+        404,
+        "unknown-table",
+        "there is no table %s in the namespace %s; all tables are in '%s'"
+            .formatted(Problem.quote(table), Problem.quote(namespace), FLOE));
+  }
+
+  private static boolean isReadable(Call call, String name) {
+    TableRecord table = call.metadata().tables().byName().get(name);
+    return table != null && isServed(table) && call.may(READ, Resource.topic(name));
   }
 
   private static void requireNamespace(String namespace) {

@@ -4192,7 +4192,7 @@ components:
           type: string
           enum: [starting, running, failing, stopped, "off", dropping]
           description: A failing table retries by itself. A stopped one needs an operator.
-        problem: {type: string, nullable: true, description: Why it is failing or stopped.}
+        problem: {type: string, nullable: true, description: 'Why it is failing or stopped, or that its topic was deleted.'}
         worker: {type: integer, nullable: true, description: The node that writes it.}
         lagRecords: {type: integer, format: int64, description: "The offsets that it lacks, in the partitions whose end is known."}
         lagMillis: {type: integer, format: int64, description: The time since it was last known to have all committed records.}

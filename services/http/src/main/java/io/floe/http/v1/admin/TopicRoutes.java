@@ -19,11 +19,13 @@ import io.floe.model.NodeId;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.TableConfigs;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.security.QuotaKind;
 import io.floe.model.security.Resource;
 import io.floe.model.security.ResourceType;
+import io.floe.model.table.TableRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -210,6 +212,7 @@ final class TopicRoutes {
 
   private static ApiResponse delete(Call call) {
     TopicRecord topic = call.topic();
+    String table = tableAfterDeletion(call, topic);
     mutate(
         call,
         topic.partitions().size(),
@@ -218,7 +221,19 @@ final class TopicRoutes {
         call,
         "topic " + topic.name(),
         "deleted, with all records of its "
-            + Values.counted(topic.partitions().size(), "partition"));
+            + Values.counted(topic.partitions().size(), "partition")
+            + table);
+  }
+
+  private static String tableAfterDeletion(Call call, TopicRecord topic) {
+    TableRecord table = call.metadata().tables().of(topic);
+    if (table == null || table.isDropping()) {
+      return "";
+    }
+    String effect = "; its table stays, without the records that it has not committed";
+    return call.isDryRun() && TableConfigs.mode(topic) != null
+        ? effect + ". Run 'floe table flush " + topic.name() + "' first"
+        : effect;
   }
 
   private static ApiResponse addPartitions(Call call) {

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.apache.iceberg.SnapshotsTable;
 import org.apache.iceberg.Table;
@@ -154,9 +155,40 @@ final class TableRoutesTest {
     assertThat(catalog.tableExists(TableIdentifier.of(FLOE, "absent"))).isFalse();
     assertThatThrownBy(() -> catalog.loadTable(TableIdentifier.of(FLOE, "history")))
         .isInstanceOf(NoSuchTableException.class);
-    assertThatThrownBy(() -> catalog.loadTable(TableIdentifier.parse("floe.shop.orders")))
-        .isInstanceOf(NoSuchTableException.class)
-        .hasMessageContaining("must be quoted");
+  }
+
+  @Test
+  void theCatalogFindsATableWhoseNameWasSplitAtItsDots() {
+    Path file = metadataFile(client.get(TABLES + "/shop.orders"));
+    for (String namespace : List.of("floe.shop", "floe%1Fshop")) {
+      assertThat(metadataFile(client.get("/iceberg/v1/namespaces/" + namespace + "/tables/orders")))
+          .isEqualTo(file);
+    }
+    for (String name : List.of("floe.shop.absent", "other.shop.orders", "shop.orders")) {
+      assertThatThrownBy(() -> catalog.loadTable(TableIdentifier.parse(name)))
+          .isInstanceOf(NoSuchTableException.class);
+    }
+
+    TestTable.create(client, "shop.orders.snapshots");
+    assertThat(catalog.loadTable(TableIdentifier.parse("floe.shop.orders.snapshots")))
+        .isInstanceOf(SnapshotsTable.class);
+    client.send("DELETE", "/v1/topics/shop.orders.snapshots").json(200);
+    client.send("DELETE", "/v1/tables/shop.orders.snapshots?keepFiles").json(200);
+  }
+
+  @Test
+  void theDeletionOfATopicMentionsItsTableWhoseStatusThenReportsIt() {
+    TestTable table = TestTable.create(client, "campaign");
+    table.produce();
+    assertThat(client.send("DELETE", "/v1/topics/campaign?dryRun").text())
+        .contains("its table stays, without the records", "floe table flush campaign");
+
+    client.send("DELETE", "/v1/topics/campaign").json(200);
+
+    assertThat(table.status().get("state").asText()).isEqualTo("off");
+    assertThat(table.status().get("problem").asText()).contains("its topic was deleted", "missing");
+    assertThat(client.get("/v1/health").text()).doesNotContain("campaign");
+    client.send("DELETE", table.path() + "?keepFiles").json(200);
   }
 
   @Test

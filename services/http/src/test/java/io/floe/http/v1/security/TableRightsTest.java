@@ -83,6 +83,18 @@ final class TableRightsTest {
   }
 
   @Test
+  void aNameThatWasSplitNeedsTheRightOnItsWholeTopic() {
+    TestTable table = TestTable.create(CLUSTER.admin(), "split.tabled");
+    String path = "/iceberg/v1/namespaces/floe.split/tables/tabled";
+    CLUSTER.user("split-reader", "read topic split.tabled").get(path).json(200);
+    JsonNode denied = reader.get(path).json(404);
+
+    table.setMode("off");
+    CLUSTER.admin().send("DELETE", table.path() + "?keepFiles").json(200);
+    assertThat(reader.get(path).json(404)).isEqualTo(denied);
+  }
+
+  @Test
   void aVerificationIsFoundFromAnyNodeButOnlyUnderItsTable() {
     Client.Reply started = reader.send("POST", "/v1/tables/tabled/verifications");
     started.json(202);

@@ -37,7 +37,7 @@ export function tablePage(view, name) {
   return [
     pageHeader({ title: name, trail: [['Tables', href(['tables'])]], status: whenLoaded(poll, ({ state }) => stateBadge(state)) }),
     live(poll, (status) => [
-      status.problem !== null && notice(status.state === 'stopped' ? 'critical' : 'warning', prose(oneLine(status.problem))),
+      status.problem !== null && notice(problemTone(status), prose(oneLine(status.problem))),
       card({}, totals(status)),
       card({ title: 'Details' }, details(status)),
       status.catalog === null && status.state !== 'dropping' && card({ title: 'Connect' }, connect(status.name)),
@@ -48,6 +48,15 @@ export function tablePage(view, name) {
       status.partitions.length > 0 && card({ title: 'Partitions' }, partitionTable(status)),
     ]),
   ];
+}
+
+/**
+ * A table that is kept after its topic always has a problem, on which nobody can act.
+ * @param {Schema<'Table'>} status
+ */
+function problemTone({ state, partitions, contents }) {
+  if (state === 'stopped') return 'critical';
+  return state === 'off' && partitions.length === 0 && contents !== null ? 'info' : 'warning';
 }
 
 /** @param {string} text */
