@@ -28,6 +28,9 @@ interface Cell {
     /// The parts of the value just converted that no column holds, as a value of [Scalar#JSON].
     private @Nullable Object rest;
 
+    /// Whether a column lacks a value, or has it rounded.
+    boolean hasMisfit;
+
     Context(ValueBudget budget) {
       this.budget = budget;
     }
@@ -64,6 +67,7 @@ interface Cell {
         Object nearest = misfit.nearest();
         Object stored = nearest == null ? null : next.convert(nearest, context);
         context.rest = misfit.original();
+        context.hasMisfit = true;
         return stored;
       }
       return decoded == null ? null : next.convert(decoded, context);

@@ -6,7 +6,8 @@ import org.apache.iceberg.StructLike;
 ///
 /// @param values in Iceberg's internal representation
 /// @param eventMicros when Debezium processed the change; 0 if that is unknown
-public record Row(Kind kind, StructLike values, long eventMicros) {
+/// @param hasMisfit whether a value does not fit its column, so that only `_json` has it exactly
+public record Row(Kind kind, StructLike values, long eventMicros, boolean hasMisfit) {
   public enum Kind {
     VALUE,
     /// A bad record, with its bytes and the reason. It replaces its key's row, if it has a key.

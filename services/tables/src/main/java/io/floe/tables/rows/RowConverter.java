@@ -153,7 +153,7 @@ public final class RowConverter {
       return empty(Row.Kind.VALUE);
     }
     return value instanceof String text && shaped.shape().equals(ValueReader.PLAIN)
-        ? row(null, JsonTrees.checked(text))
+        ? row(null, JsonTrees.checked(text), false)
         : typed(shaped.shape(), value, budget);
   }
 
@@ -176,7 +176,7 @@ public final class RowConverter {
       lastColumnId = plan.lastColumnId();
       plans.put(shape, plan);
     }
-    return row(fields, json);
+    return row(fields, json, context.hasMisfit);
   }
 
   private void adopt(Schema next) {
@@ -185,17 +185,17 @@ public final class RowConverter {
     plans.clear();
   }
 
-  private Row row(@Nullable StructLike fields, @Nullable String json) {
+  private Row row(@Nullable StructLike fields, @Nullable String json, boolean hasMisfit) {
     @Nullable Object[] values = new Object[indexes.length];
     for (int i = 0; fields != null && i < values.length; i++) {
       values[i] = fields.get(i, Object.class);
     }
     values[jsonAt] = json;
-    return new Row(Row.Kind.VALUE, new Struct(values, indexes), eventMicros);
+    return new Row(Row.Kind.VALUE, new Struct(values, indexes), eventMicros, hasMisfit);
   }
 
   private Row empty(Row.Kind kind) {
-    return new Row(kind, new Struct(new Object[indexes.length], indexes), eventMicros);
+    return new Row(kind, new Struct(new Object[indexes.length], indexes), eventMicros, false);
   }
 
   private List<Struct> headers(RecordCursor record) {

@@ -6,7 +6,6 @@ import io.floe.model.schema.SchemaFormat;
 import io.floe.model.schema.SchemaRefusal;
 import io.floe.model.schema.SchemaState;
 import io.floe.model.schema.StoredSchema;
-import io.floe.model.schema.Subject;
 import io.floe.model.schema.SubjectVersion;
 import io.floe.schemas.ParsedSchema;
 import io.floe.schemas.SchemaCache;
@@ -156,17 +155,8 @@ final class ValueReader {
   }
 
   private Lookup latestJsonSchema(SchemaState state) {
-    for (String name : subjects) {
-      Subject subject = state.subjects().get(name);
-      if (subject != null) {
-        for (Subject.Version version : subject.live().reversed()) {
-          if (state.schema(version).format() == SchemaFormat.JSON) {
-            return lookUp(state, version.id());
-          }
-        }
-      }
-    }
-    return new Missing("no subject has a JSON Schema");
+    int id = Versions.latestJsonSchemaId(state, subjects);
+    return id == 0 ? new Missing("no subject has a JSON Schema") : lookUp(state, id);
   }
 
   private Found find(Object name) {

@@ -33,10 +33,10 @@ final class PartialRows {
 
   /// @param formerKey null unless the change gave the row a new primary key
   private record Partial(
-      Origin origin, RowKey key, @Nullable RowKey formerKey, StructLike row, Set<String> missing)
+      Origin origin, RowKey key, @Nullable RowKey formerKey, Row row, Set<String> missing)
       implements Version {}
 
-  private record Unfinished(StructLike row, Set<String> missing) {}
+  private record Unfinished(StructLike row, Set<String> missing, boolean hasMisfit) {}
 
   private final List<Partial> partials = new ArrayList<>();
 
@@ -49,7 +49,7 @@ final class PartialRows {
       Origin origin,
       RowKey key,
       @Nullable RowKey formerKey,
-      StructLike row,
+      Row row,
       Set<String> missing,
       int sizeBytes) {
     Partial partial = new Partial(origin, key, formerKey, row, missing);
@@ -58,7 +58,7 @@ final class PartialRows {
     if (formerKey != null) {
       versions.computeIfAbsent(formerKey, _ -> new ArrayList<>());
     }
-    heldBytes += sizeBytes + 32L * row.size();
+    heldBytes += sizeBytes + 32L * row.values().size();
   }
 
   boolean isFull() {
@@ -85,8 +85,9 @@ final class PartialRows {
       if (isNeeded.test(partial.origin())) {
         var row =
             new Unfinished(
-                UnchangedValues.widened(partial.row(), schema),
-                new LinkedHashSet<>(partial.missing()));
+                UnchangedValues.widened(partial.row().values(), schema),
+                new LinkedHashSet<>(partial.missing()),
+                partial.row().hasMisfit());
         Filed source = trace(partial, row, schema);
         if (source == null) {
           out.accept(finish(row, null, schema));
@@ -139,7 +140,7 @@ final class PartialRows {
       }
       earlier = earlier.subList(0, earlier.size() - 1);
       if (!current.missing().containsAll(row.missing())) {
-        StructLike source = UnchangedValues.widened(current.row(), schema);
+        StructLike source = UnchangedValues.widened(current.row().values(), schema);
         row.missing().removeIf(name -> UnchangedValues.copy(name, source, row.row(), schema));
       }
     }
@@ -165,7 +166,7 @@ final class PartialRows {
   private static Row finish(Unfinished row, @Nullable StructLike source, Schema schema) {
     row.missing().removeIf(name -> UnchangedValues.copy(name, source, row.row(), schema));
     if (row.missing().isEmpty()) {
-      return new Row(Row.Kind.VALUE, row.row(), 0);
+      return new Row(Row.Kind.VALUE, row.row(), 0, row.hasMisfit());
     }
     row.row()
         .set(
@@ -173,6 +174,6 @@ final class PartialRows {
             "Debezium left out the unchanged value of "
                 + String.join(", ", row.missing())
                 + ", and the table has no earlier row with it; snapshot the source table again, or set REPLICA IDENTITY FULL on it");
-    return new Row(Row.Kind.ERROR, row.row(), 0);
+    return new Row(Row.Kind.ERROR, row.row(), 0, row.hasMisfit());
   }
 }

@@ -29,6 +29,7 @@ abstract sealed class RowSink permits AppendSink, UpsertSink {
   final Map<Optional<Integer>, DataWriter<StructLike>> open = new LinkedHashMap<>();
 
   long errorRows;
+  long misfitRows;
   private Schema schema;
   private long uncheckedBytes;
 
@@ -75,6 +76,7 @@ abstract sealed class RowSink permits AppendSink, UpsertSink {
     open.computeIfAbsent(day, _ -> table.parquet.create(schema, day.orElse(null)))
         .write(row.values());
     errorRows += row.kind() == Row.Kind.ERROR ? 1 : 0;
+    misfitRows += row.hasMisfit() ? 1 : 0;
   }
 
   final void closeFiles() {

@@ -70,8 +70,7 @@ final class UpsertSink extends RowSink {
             : Set.of();
     int number = DELETION;
     if (key != null && !unchanged.isEmpty()) {
-      partials.add(
-          origin, key, keys.formerKey(record), row.values(), unchanged, record.recordSize());
+      partials.add(origin, key, keys.formerKey(record), row, unchanged, record.recordSize());
       livePartials.add(origin);
       number = PARTIAL;
     } else if (row.kind() != Row.Kind.DELETE) {
