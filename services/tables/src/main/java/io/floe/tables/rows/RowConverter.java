@@ -126,6 +126,10 @@ public final class RowConverter {
     return lastColumnId;
   }
 
+  ValueReader reader() {
+    return reader;
+  }
+
   private Row convertValue(RecordCursor record) {
     eventMicros = 0;
     ValueBudget budget = new ValueBudget(record.valueSize());

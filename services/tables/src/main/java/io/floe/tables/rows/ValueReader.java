@@ -6,6 +6,7 @@ import io.floe.model.schema.SchemaFormat;
 import io.floe.model.schema.SchemaRefusal;
 import io.floe.model.schema.SchemaState;
 import io.floe.model.schema.StoredSchema;
+import io.floe.model.schema.Subject;
 import io.floe.model.schema.SubjectVersion;
 import io.floe.schemas.ParsedSchema;
 import io.floe.schemas.SchemaCache;
@@ -23,8 +24,10 @@ import io.floe.schemas.shape.Conversions;
 import io.floe.schemas.shape.JsonTrees;
 import io.floe.schemas.shape.JsonValues;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,9 @@ final class ValueReader {
   /// The shape of JSON without a schema. Its encoded value is the record's text.
   static final Shape PLAIN =
       new Shape.Encoded(Scalar.JSON, (text, budget) -> JsonTrees.parse((String) text, budget));
+
+  /// Stands for no schema in [#assumeJsonSchema].
+  private static final int NO_SCHEMA = 0;
 
   /// Characters of the schemas that are kept, each of which takes some 20 bytes.
   private static final long WEIGHT_MAX = 2 << 20;
@@ -63,6 +69,8 @@ final class ValueReader {
   private long weight;
   private String lastEmbedded = "null";
   private @Nullable Lookup latestJsonSchema;
+  private @Nullable Integer assumedJsonSchemaId;
+  private boolean wasBareJson;
   private int schemaId;
 
   /// @param onEviction is told when the shapes returned so far will not be returned again
@@ -76,6 +84,7 @@ final class ValueReader {
   /// Null for a tombstone. Errors: [InvalidValue], and those of [SchemaSource#latest].
   @Nullable Shaped read(RecordCursor record, ValueBudget budget) {
     schemaId = 0;
+    wasBareJson = false;
     if (!record.hasValue()) {
       return null;
     }
@@ -116,6 +125,32 @@ final class ValueReader {
     return schemaId;
   }
 
+  /// Whether the last value was JSON that neither names nor embeds a schema.
+  boolean wasBareJson() {
+    return wasBareJson;
+  }
+
+  /// Every schema that may once have been the latest for bare JSON, newest first, and then none.
+  List<Integer> jsonSchemaIds() {
+    SchemaState state = schemas.latest();
+    Set<Integer> ids = new LinkedHashSet<>();
+    for (String name : subjects) {
+      Subject subject = state.subjects().get(name);
+      if (subject != null) {
+        subject.versions().descendingMap().values().stream()
+            .filter(version -> state.schema(version).format() == SchemaFormat.JSON)
+            .forEach(version -> ids.add(version.id()));
+      }
+    }
+    ids.add(NO_SCHEMA);
+    return List.copyOf(ids);
+  }
+
+  /// Reads bare JSON with one of [#jsonSchemaIds] from now on.
+  void assumeJsonSchema(int id) {
+    assumedJsonSchemaId = id;
+  }
+
   private @Nullable Shaped json(byte[] bytes, ValueBudget budget) {
     String text = Conversions.utf8(bytes, 0, bytes.length);
     Envelope envelope = Envelope.split(text, lastEmbedded);
@@ -125,6 +160,13 @@ final class ValueReader {
         JsonNode payload = JsonTrees.parse(envelope.payload(), budget);
         return payload.isNull() ? null : new Shaped(shape, payload);
       }
+    }
+    wasBareJson = true;
+    if (assumedJsonSchemaId != null) {
+      schemaId = assumedJsonSchemaId;
+      return schemaId == NO_SCHEMA
+          ? new Shaped(PLAIN, text)
+          : find(schemaId).reader().read(bytes, budget);
     }
     if (latestJsonSchema == null) {
       latestJsonSchema = latestJsonSchema(schemas.latest());

@@ -4,6 +4,7 @@ import io.floe.model.PartitionId;
 import io.floe.model.batch.RecordCursor;
 import io.floe.model.metadata.OffsetGaps;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.table.TableMode;
 import io.floe.model.table.TableRecord;
 import io.floe.tables.files.LiveFile;
 import io.floe.tables.host.CommittedRecords;
@@ -31,15 +32,14 @@ import org.jspecify.annotations.Nullable;
 /// Compares the current snapshot with the records that the log still has.
 ///
 /// Each record that should have a row adds a hash of its offset, timestamp and key to the sum of
-/// its range of offsets, and each row subtracts one. Values are not compared, because a record's
-/// columns depend on the schemas at the time of its conversion. A keyed table takes a pass for each
-/// share of its keys that fits in memory.
+/// its range of offsets, and each row subtracts one. A keyed table takes a pass for each share of
+/// its keys that fits in memory. [ValueVerification] then compares the values of the rows.
 public final class Verification {
   private static final int RANGES = 256;
   private static final int PROBLEMS_MAX = 20;
 
   /// A record or row, without its key.
-  private record Entry(Origin origin, boolean isDeletion) {}
+  private record Entry(Origin origin, boolean isDeletion, boolean hasErrorRow) {}
 
   private final TableVersion table;
   private final TopicRecord topic;
@@ -123,10 +123,17 @@ public final class Verification {
                             + Math.abs(counts[i])));
       }
     }
+    ValueVerification values =
+        new ValueVerification(
+            table, topic.id(), PROBLEMS_MAX - problems.size(), () -> onRecords.accept(records));
+    values.run(files, this::isInLog).forEach(this::report);
     if (!problems.isEmpty()
         && (hasSkipped || compactions(topic) != compactions(table.context.topic(table.record)))) {
       throw TableFailures.unavailable(
           "records were deleted, damaged or compacted during the comparison; run it again");
+    }
+    if (problems.isEmpty()) {
+      values.requireComplete();
     }
     return List.copyOf(problems);
   }
@@ -150,17 +157,30 @@ public final class Verification {
       latest.forEach((key, entry) -> count(entry.origin(), key, hasRow(entry) ? 1 : 0));
       for (LiveFile file : files) {
         BitSet deleted = table.parquet.deletedPositions(file);
+        BitSet errors = unreadEvents(file);
         new StoredKeys(table, keys)
             .scan(
                 file.data(),
                 (key, origin, position) -> {
                   if (!deleted.get(position)) {
-                    onRow(key, origin, isInShare);
+                    onRow(key, origin, errors.get(position), isInShare);
                   }
                 });
       }
     }
     return true;
+  }
+
+  /// The error rows of a `debezium` table. A deletion became one if its schema was unknown then.
+  private BitSet unreadEvents(LiveFile file) {
+    BitSet positions = new BitSet();
+    if (table.record.mode() == TableMode.DEBEZIUM) {
+      table.parquet.scan(
+          file.data(),
+          table.parquet.columns(Columns.ERROR),
+          (row, position) -> positions.set(position, row.get(0, Object.class) != null));
+    }
+    return positions;
   }
 
   private void readLog(int partition, IntPredicate isInShare) {
@@ -196,7 +216,7 @@ public final class Verification {
     records += isCompared ? 1 : 0;
     Row row = converter.convert(partition, record);
     Origin origin = Origin.of(partition, record, row, timestampColumn);
-    Entry entry = new Entry(origin, row.kind() == Row.Kind.DELETE);
+    Entry entry = new Entry(origin, row.kind() == Row.Kind.DELETE, false);
     if (row.kind() == Row.Kind.TRUNCATE) {
       truncation = origin.orLater(truncation);
     } else if (key == null || !isKeyed()) {
@@ -211,16 +231,24 @@ public final class Verification {
     return !entry.isDeletion() && (truncation == null || !truncation.truncates(entry.origin()));
   }
 
-  private void onRow(@Nullable RowKey key, Origin row, IntPredicate isInShare) {
+  private void onRow(@Nullable RowKey key, Origin row, boolean isUnread, IntPredicate isInShare) {
     int partition = row.partition();
     long offset = row.offset();
     if (partition < 0 || partition >= ends.length || offset >= ends[partition]) {
       report("offset " + offset + " of partition " + partition + " is beyond the table's offsets");
     } else if (partition < starts.length && isInShare.test(Objects.hashCode(key))) {
       Entry last = latest.get(key);
-      if (offset >= starts[partition]
-          && OffsetGaps.of(topic.partition(partition)).count(offset, offset + 1) > 0) {
+      if (isInLog(partition, offset)) {
         count(row, key, -1);
+        if (isUnread
+            && last != null
+            && last.isDeletion()
+            && !last.hasErrorRow()
+            && last.origin().partition() == partition
+            && last.origin().offset() == offset) {
+          count(row, key, 1);
+          latest.put(key, new Entry(last.origin(), true, true));
+        }
       } else if (last != null && last.origin().supersedes(row)) {
         report(
             "offset "
@@ -232,6 +260,14 @@ public final class Verification {
         count(last.origin(), key, -1); // The log has lost the record that superseded it.
       }
     }
+  }
+
+  private boolean isInLog(int partition, long offset) {
+    return partition >= 0
+        && partition < starts.length
+        && offset >= starts[partition]
+        && offset < ends[partition]
+        && OffsetGaps.of(topic.partition(partition)).count(offset, offset + 1) > 0;
   }
 
   private void count(Origin origin, @Nullable RowKey key, int sign) {
