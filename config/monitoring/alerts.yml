@@ -282,16 +282,19 @@ groups:
           summary: "A table fails or is behind ({{ $labels.kind }}), which can hold back the retention of its topic."
           runbook: docs/operating/alerts.md#floetablebehind
 
-      # The count belongs to the table, and moves between nodes with its worker.
+      # The counts belong to the table, and move between nodes with its worker.
       - alert: FloeTableErrorRows
         expr: |
           max by (cluster, namespace, job, table) (floe_table_error_rows)
           - min by (cluster, namespace, job, table) (min_over_time(floe_table_error_rows[30m])) > 0
+          or
+          max by (cluster, namespace, job, table) (floe_table_inexact_rows)
+          - min by (cluster, namespace, job, table) (min_over_time(floe_table_inexact_rows[30m])) > 0
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} records became error rows of table {{ $labels.table }} in 30 minutes."
+          summary: "At least {{ $value }} records became error rows or inexact rows of table {{ $labels.table }} in 30 minutes."
           runbook: docs/operating/alerts.md#floetableerrorrows
 
       - alert: FloeCertificateExpiring

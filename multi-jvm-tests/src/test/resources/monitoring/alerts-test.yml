@@ -449,6 +449,29 @@ tests:
         eval_time: 40m
         exp_samples: []
 
+  - name: one table gains inexact rows, one also gains error rows, and one gains neither
+    interval: 1m
+    input_series:
+      - series: 'floe_table_error_rows{job="floe", cluster="a", instance="n1", table="inexact"}'
+        values: 0x45
+      - series: 'floe_table_inexact_rows{job="floe", cluster="a", instance="n1", table="inexact"}'
+        values: 0x4 2x40
+      - series: 'floe_table_error_rows{job="floe", cluster="a", instance="n1", table="both"}'
+        values: 0x4 1x40
+      - series: 'floe_table_inexact_rows{job="floe", cluster="a", instance="n1", table="both"}'
+        values: 0x4 2x40
+      - series: 'floe_table_inexact_rows{job="floe", cluster="a", instance="n1", table="neither"}'
+        values: 7x45
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="FloeTableErrorRows", cluster="a", table="inexact"}', value: 1}
+          - {labels: '{alertname="FloeTableErrorRows", cluster="a", table="both"}', value: 1}
+      - expr: *firing
+        eval_time: 40m
+        exp_samples: []
+
   - name: disks that are full in 5 and in 8 hours
     interval: 1m
     input_series:

@@ -55,6 +55,10 @@ final class TableText {
     if (contents != null) {
       lines.add("last commit: " + Instant.ofEpochMilli(contents.committedAtMillis()));
       lines.add("contents: " + summary(contents));
+      if (contents.inexactRows() > 0) {
+        lines.add(
+            "In an inexact row, a column is null or rounded because its value does not fit, and _json has the value.");
+      }
       section(lines, List.of("Columns:"));
       contents.columns().forEach(each -> lines.add("  " + each.name() + ": " + each.type()));
     }
@@ -96,6 +100,9 @@ final class TableText {
                 Nouns.counted(contents.files(), "file"));
     if (contents.errorRows() > 0) {
       text += "; " + Nouns.counted(contents.errorRows(), "error row") + " written";
+    }
+    if (contents.inexactRows() > 0) {
+      text += "; " + Nouns.counted(contents.inexactRows(), "inexact row") + " written";
     }
     if (contents.skippedOffsets() > 0) {
       text += "; " + Nouns.counted(contents.skippedOffsets(), "offset") + " skipped";

@@ -77,6 +77,21 @@ final class TableCommandTest {
             new Column("mixed", "string"),
             new Column("huge", "string"));
     assertThat(TableText.status(table)).contains("table orders is running", "  price: double");
+    assertThat(TableText.status(table).toString()).doesNotContain("inexact");
+  }
+
+  @Test
+  void theStatusExplainsInexactRows() throws Exception {
+    create("counts", 1);
+    produce(
+        "counts",
+        0,
+        "{'schema':{'type':'struct','fields':[{'field':'n','type':'int32'}]},'payload':{'n':1.5}}");
+    setMode("counts", "append");
+
+    assertThat(flush("counts").contents().inexactRows()).isOne();
+    assertThat(floe(0, "table status counts").out())
+        .contains("1 inexact row written", "_json has the value");
   }
 
   @Test

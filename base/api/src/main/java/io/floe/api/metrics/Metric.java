@@ -133,6 +133,10 @@ public enum Metric {
   TABLE_LAG_SECONDS(Type.GAUGE, "Time since the table had all committed records.", "table"),
   TABLE_ROWS(Type.GAUGE, "Rows in the table's current snapshot.", "table"),
   TABLE_ERROR_ROWS(Type.GAUGE, "Error rows that any node has ever written to the table.", "table"),
+  TABLE_INEXACT_ROWS(
+      Type.GAUGE,
+      "Rows ever written to the table with a value that does not fit its column.",
+      "table"),
   TABLE_FILES(Type.GAUGE, "Data and delete files of the table's current snapshot.", "table"),
   TABLE_SIZE_BYTES(Type.GAUGE, "Size of the files of the table's current snapshot.", "table"),
 

@@ -44,16 +44,37 @@ public record TableStatus(
   /// The current snapshot.
   ///
   /// @param errorRows all that were ever written
+  /// @param inexactRows all that were ever written with a value that does not fit its column, so
+  ///   that the column is null or rounded and `_json` has the value
   /// @param skippedOffsets those whose loss an operator has accepted
   /// @param files of data and of deletes
   public record Contents(
       long committedAtMillis,
       long rows,
       long errorRows,
+      long inexactRows,
       long skippedOffsets,
       long files,
       long sizeBytes,
-      List<Column> columns) {}
+      List<Column> columns) {
+
+    /// Contents without inexact rows.
+    public Contents(
+        long committedAtMillis,
+        long rows,
+        long errorRows,
+        long skippedOffsets,
+        long files,
+        long sizeBytes,
+        List<Column> columns) {
+      this(committedAtMillis, rows, errorRows, 0, skippedOffsets, files, sizeBytes, columns);
+    }
+
+    public Contents withInexactRows(long count) {
+      return new Contents(
+          committedAtMillis, rows, errorRows, count, skippedOffsets, files, sizeBytes, columns);
+    }
+  }
 
   /// A top-level column, with its Iceberg type.
   public record Column(String name, String type) {}

@@ -4200,11 +4200,12 @@ components:
           type: object
           nullable: true
           description: Its current snapshot; null until its worker has loaded one.
-          required: [committedAtMillis, rows, errorRows, skippedOffsets, files, sizeBytes, columns]
+          required: [committedAtMillis, rows, errorRows, inexactRows, skippedOffsets, files, sizeBytes, columns]
           properties:
             committedAtMillis: {type: integer, format: int64}
             rows: {type: integer, format: int64}
             errorRows: {type: integer, format: int64, description: All that were ever written.}
+            inexactRows: {type: integer, format: int64, description: "All that were ever written with a value that does not fit its column, which is then null or rounded. `_json` has the value."}
             skippedOffsets: {type: integer, format: int64, description: Those whose loss an operator has accepted.}
             files: {type: integer, format: int64}
             sizeBytes: {type: integer, format: int64}

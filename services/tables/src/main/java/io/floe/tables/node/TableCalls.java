@@ -11,6 +11,7 @@ import static io.floe.model.bytes.Formats.nullable;
 import static io.floe.model.bytes.Formats.record;
 import static io.floe.model.bytes.Formats.union;
 import static io.floe.model.bytes.MessageFormats.REST_BUFFER;
+import static io.floe.model.bytes.MessageFormats.omitted;
 import static io.floe.model.metadata.IdFormats.PARTITION;
 import static io.floe.model.metadata.IdFormats.TOPIC_ID;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -20,11 +21,14 @@ import io.floe.api.peer.PeerService;
 import io.floe.api.table.TableStatus;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.bytes.ByteReader;
+import io.floe.model.bytes.ByteWriter;
 import io.floe.model.bytes.Format;
 import io.floe.model.transaction.AbortedTransaction;
 import io.floe.tables.host.TableHost;
 import io.floe.tables.work.TableWorker;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +49,26 @@ final class TableCalls {
       @Nullable String problem,
       boolean isStopped,
       long lagMillis,
-      TableWorker.@Nullable Committed committed) {}
+      TableWorker.@Nullable Committed committed) {
+
+    private long inexactRows() {
+      return committed == null ? 0 : committed.contents().inexactRows();
+    }
+
+    private Report withInexactRows(long count) {
+      return committed == null
+          ? this
+          : new Report(
+              table,
+              problem,
+              isStopped,
+              lagMillis,
+              new TableWorker.Committed(
+                  committed.location(),
+                  committed.offsets(),
+                  committed.contents().withInexactRows(count)));
+    }
+  }
 
   /// @param probe the location of a file that the calling node has written
   record Check(String table, String catalog, String probe) {}
@@ -82,26 +105,31 @@ final class TableCalls {
           I64,
           I64,
           I64,
+          omitted(Long.class, 0L),
           I64,
           I64,
           I64,
           list(VAR_INT, record(TableStatus.Column.class, LONG_TEXT, LONG_TEXT)));
 
+  private static final Format<List<Report>> REPORT_LIST =
+      list(
+          VAR_INT,
+          record(
+              Report.class,
+              TEXT,
+              nullable(TEXT),
+              FLAG,
+              I64,
+              nullable(record(TableWorker.Committed.class, TEXT, list(VAR_INT, VAR), CONTENTS))));
+
+  /// The reports are followed by the count of inexact rows of each, unless all are 0. Release 0.4.0
+  /// sends no counts, and ignores bytes after the reports.
   static final PeerCall<ReportRequest, List<Report>> REPORTS =
       PeerCall.of(
           PeerService.TABLES,
           3,
           record(ReportRequest.class, list(VAR_INT, TEXT), FLAG),
-          list(
-              VAR_INT,
-              record(
-                  Report.class,
-                  TEXT,
-                  nullable(TEXT),
-                  FLAG,
-                  I64,
-                  nullable(
-                      record(TableWorker.Committed.class, TEXT, list(VAR_INT, VAR), CONTENTS)))),
+          Format.of(List.class, 1, TableCalls::writeReports, TableCalls::readReports),
           SHORT);
 
   /// Its response is the problem, or empty.
@@ -109,4 +137,19 @@ final class TableCalls {
       PeerCall.of(PeerService.TABLES, 4, record(Check.class, TEXT, TEXT, TEXT), TEXT, LONG);
 
   private TableCalls() {}
+
+  private static void writeReports(ByteWriter out, List<Report> reports) {
+    REPORT_LIST.write(out, reports);
+    if (reports.stream().anyMatch(report -> report.inexactRows() != 0)) {
+      reports.forEach(report -> I64.write(out, report.inexactRows()));
+    }
+  }
+
+  private static List<Report> readReports(ByteReader in) {
+    List<Report> reports = new ArrayList<>(REPORT_LIST.read(in));
+    if (in.hasMore()) {
+      reports.replaceAll(report -> report.withInexactRows(I64.read(in)));
+    }
+    return reports;
+  }
 }

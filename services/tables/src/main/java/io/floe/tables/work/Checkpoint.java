@@ -15,16 +15,19 @@ import org.apache.iceberg.TableMetadata;
 /// follows a rollback, and in the table's properties, so that it survives another engine's expiry.
 ///
 /// @param offsets by partition, the first one that is not in the table
+/// @param inexactRows those with a value that does not fit its column
 /// @param skippedOffsets how many an operator has given up
 /// @param retainedFromDay the table's retention has dropped days before this one
 record Checkpoint(
     List<Long> offsets,
     long errorRows,
+    long inexactRows,
     long skippedOffsets,
     long retainedFromDay,
     ChangeOrder order) {
   private static final String OFFSETS = "floe.offsets";
   private static final String ERROR_ROWS = "floe.error-rows";
+  private static final String INEXACT_ROWS = "floe.inexact-rows";
   private static final String SKIPPED = "floe.skipped-offsets";
   private static final String RETAINED = "floe.retained-from-day";
   private static final String SEQUENCE_NUMBER = "floe.sequence-number";
@@ -32,11 +35,11 @@ record Checkpoint(
   static Checkpoint of(TableRecord table, TableMetadata metadata) {
     Snapshot snapshot = metadata.currentSnapshot();
     if (snapshot == null && table.metadataLocation().isEmpty()) {
-      return new Checkpoint(table.offsets(), 0, 0, 0, ChangeOrder.NONE);
+      return new Checkpoint(table.offsets(), 0, 0, 0, 0, ChangeOrder.NONE);
     }
     while (snapshot != null) {
       if (snapshot.summary().containsKey(OFFSETS)) {
-        return parse(table, snapshot.summary());
+        return parse(table, snapshot.summary(), metadata);
       }
       if (snapshot.parentId() == null) {
         break;
@@ -44,7 +47,7 @@ record Checkpoint(
       Snapshot parent = metadata.snapshot(snapshot.parentId());
       if (parent == null) {
         requireAfterLastCommit(snapshot, metadata);
-        return parse(table, metadata.properties());
+        return parse(table, metadata.properties(), metadata);
       }
       snapshot = parent;
     }
@@ -76,7 +79,8 @@ record Checkpoint(
   }
 
   /// The record knows where the partitions start that were added since.
-  private static Checkpoint parse(TableRecord table, Map<String, String> values) {
+  private static Checkpoint parse(
+      TableRecord table, Map<String, String> values, TableMetadata metadata) {
     String[] offsets = values.getOrDefault(OFFSETS, "").split(",", -1);
     try {
       return new Checkpoint(
@@ -85,6 +89,8 @@ record Checkpoint(
                   table.offsets().stream().skip(offsets.length))
               .toList(),
           Long.parseLong(values.getOrDefault(ERROR_ROWS, "")),
+          // Release 0.4.0 omits this count from its snapshots, but leaves the table's property.
+          Long.parseLong(values.getOrDefault(INEXACT_ROWS, metadata.property(INEXACT_ROWS, "0"))),
           Long.parseLong(values.getOrDefault(SKIPPED, "")),
           Long.parseLong(values.getOrDefault(RETAINED, "")),
           ChangeOrder.parse(values));
@@ -101,6 +107,8 @@ record Checkpoint(
             offsets.stream().map(String::valueOf).collect(Collectors.joining(",")),
             ERROR_ROWS,
             Long.toString(errorRows),
+            INEXACT_ROWS,
+            Long.toString(inexactRows),
             SKIPPED,
             Long.toString(skippedOffsets),
             RETAINED,
@@ -119,17 +127,23 @@ record Checkpoint(
     return new Checkpoint(
         Arrays.stream(reached).boxed().toList(),
         errorRows + moreErrorRows,
+        inexactRows,
         skippedOffsets + moreSkipped,
         retainedFromDay,
         order);
   }
 
+  Checkpoint plusInexactRows(long more) {
+    return new Checkpoint(
+        offsets, errorRows, inexactRows + more, skippedOffsets, retainedFromDay, order);
+  }
+
   Checkpoint with(ChangeOrder next) {
-    return new Checkpoint(offsets, errorRows, skippedOffsets, retainedFromDay, next);
+    return new Checkpoint(offsets, errorRows, inexactRows, skippedOffsets, retainedFromDay, next);
   }
 
   Checkpoint retainedFrom(long day) {
     return new Checkpoint(
-        offsets, errorRows, skippedOffsets, Math.max(retainedFromDay, day), order);
+        offsets, errorRows, inexactRows, skippedOffsets, Math.max(retainedFromDay, day), order);
   }
 }

@@ -61,7 +61,8 @@ final class Round {
       return false;
     }
     SnapshotUpdate<?> update = sink.finish();
-    Checkpoint next = table.checkpoint.advanced(offsets, sink.errorRows, 0);
+    Checkpoint next =
+        table.checkpoint.advanced(offsets, sink.errorRows, 0).plusInexactRows(sink.misfitRows);
     table.commit(
         update, sink instanceof UpsertSink keyed ? next.with(keyed.order(unreadMillis())) : next);
     return true;

@@ -130,6 +130,7 @@ final class TableVersion implements AutoCloseable {
             total.applyAsLong(SnapshotSummary.TOTAL_RECORDS_PROP)
                 - total.applyAsLong(SnapshotSummary.TOTAL_POS_DELETES_PROP),
             reached.errorRows(),
+            reached.inexactRows(),
             reached.skippedOffsets(),
             total.applyAsLong(SnapshotSummary.TOTAL_DATA_FILES_PROP)
                 + total.applyAsLong(SnapshotSummary.TOTAL_DELETE_FILES_PROP),

@@ -139,6 +139,7 @@ final class TableHealthTest {
             "TABLE_LAG_RECORDS [orders] 4.0",
             "TABLE_ROWS [orders] 5.0",
             "TABLE_ERROR_ROWS [orders] 1.0",
+            "TABLE_INEXACT_ROWS [orders] 3.0",
             "TABLE_FILES [orders] 2.0",
             "TABLE_SIZE_BYTES [orders] 800.0");
     assertThat(metrics(table(State.FAILING, "", 1, -1)).toString())
@@ -214,7 +215,7 @@ final class TableHealthTest {
         problem,
         new NodeId(1),
         lagMinutes * 60_000,
-        new TableStatus.Contents(0, 5, 1, 0, 2, 800, List.of()),
+        new TableStatus.Contents(0, 5, 1, 3, 0, 2, 800, List.of()),
         List.of(new TableStatus.Partition(0, 5, endOffset)));
   }
 

@@ -44,6 +44,22 @@ final class TableCallsTest {
     assertBytes(TableCalls.READ.response(), new TableHost.Unavailable("a"), "03 000161");
   }
 
+  private static List<TableCalls.Report> reports(long inexactRows) {
+    var contents = new TableStatus.Contents(4, 5, 6, inexactRows, 7, 8, 9, List.of());
+    return List.of(
+        new TableCalls.Report("a", null, false, 2, null),
+        new TableCalls.Report(
+            "b", null, false, 2, new TableWorker.Committed("c", List.of(3L), contents)));
+  }
+
+  @Test
+  void inexactRowsFollowTheBytesThatEarlierReleasesRead() {
+    Format<List<TableCalls.Report>> format = TableCalls.REPORTS.response();
+    String earlier = HexFormat.of().formatHex(format.encode(reports(0)));
+
+    assertBytes(format, reports(10), earlier + "0000000000000000 000000000000000a");
+  }
+
   @Test
   void reportsAndChecks() {
     var contents =

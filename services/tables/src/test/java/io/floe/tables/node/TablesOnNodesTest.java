@@ -172,6 +172,22 @@ final class TablesOnNodesTest {
   }
 
   @Test
+  void everyNodeReportsInexactRows() throws Exception {
+    create("inexact", 1, 1, "append");
+    String value =
+        "{'schema':{'type':'struct','fields':[{'field':'n','type':'int32'}]},'payload':{'n':1.5}}";
+    try (var producer = producer(Map.of())) {
+      producer.send(new ProducerRecord<>("inexact", "k", value.replace('\'', '"'))).get();
+    }
+    flush("inexact");
+
+    for (var id : cluster.running()) {
+      Tables tables = cluster.server(id).api().tables();
+      assertThat(done(tables.status(Caller.NODE, "inexact")).contents().inexactRows()).isOne();
+    }
+  }
+
+  @Test
   void theLargestRecordCrossesNodes() throws Exception {
     create("large", 2, 1, "append");
     byte[] noise = new byte[(12 << 20) - 1000];

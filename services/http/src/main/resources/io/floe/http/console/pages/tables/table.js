@@ -69,6 +69,7 @@ function totals({ contents, partitions, lagMillis }) {
   return figures([
     { label: 'Rows', value: count(contents?.rows) },
     { label: 'Error rows', value: count(contents?.errorRows), note: contents?.errorRows ? ['see ', code('_error')] : null },
+    { label: 'Inexact rows', value: count(contents?.inexactRows), note: contents?.inexactRows ? ['exact values in ', code('_json')] : null },
     { label: 'Size', value: bytes(contents?.sizeBytes), note: contents && plural(contents.files, 'file') },
     { label: 'Lag', value: lag(partitions), note: 'records' },
     { label: 'Behind', value: duration(lagMillis / 1000) },
