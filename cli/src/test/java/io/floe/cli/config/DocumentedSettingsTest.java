@@ -27,7 +27,13 @@ final class DocumentedSettingsTest {
 
   /// The tables of the examples, and the properties of a catalog's profile.
   private static final List<String> OF_ICEBERG =
-      List.of("floe.clicks", "floe.orders", "floe.namespace", "floe.maintenance");
+      List.of(
+          "floe.clicks",
+          "floe.orders",
+          "floe.shop",
+          "floe.shop.orders",
+          "floe.namespace",
+          "floe.maintenance");
 
   private static final Pattern VARIABLE = Pattern.compile("FLOE_SET_[A-Z][A-Z0-9_]*");
   private static final String EXAMPLE_OF_A_MISTAKE = "floe.store.oi";
