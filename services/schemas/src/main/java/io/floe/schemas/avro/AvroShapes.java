@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
+import org.apache.avro.util.internal.Accessor;
 
 /// Derives the shape of the values that [AvroValues] reads.
 final class AvroShapes {
@@ -45,15 +46,22 @@ final class AvroShapes {
     };
   }
 
+  private Shape.Field field(Schema record, Schema.Field field) {
+    boolean impliesValue =
+        !field.schema().isNullable()
+            || (field.hasDefaultValue() && !Accessor.defaultValue(field).isNull());
+    return new Shape.Field(
+        field.name(),
+        of(field.schema()),
+        new Shape.Declaration(record.getFullName(), 0, List.copyOf(field.aliases()), impliesValue));
+  }
+
   private Shape record(Schema schema) {
     Shape shape = records.get(schema);
     if (shape == null) {
       shape =
           new Shape.Struct(
-              () ->
-                  schema.getFields().stream()
-                      .map(field -> new Shape.Field(field.name(), of(field.schema())))
-                      .toList());
+              () -> schema.getFields().stream().map(field -> field(schema, field)).toList());
       // A logical type inspects the fields, which can refer to this record.
       records.put(schema, shape);
       shape = Conversions.named(schema.getFullName(), shape);

@@ -46,7 +46,21 @@ public sealed interface Shape {
   /// A `Map` whose keys are scalars or decimals, and never null.
   record MapOf(Shape key, Shape value) implements Shape {}
 
-  record Field(String name, Shape shape) {}
+  record Field(String name, Shape shape, Declaration declaration) {
+    public Field(String name, Shape shape) {
+      this(name, shape, Declaration.NONE);
+    }
+  }
+
+  /// What relates a field to the other versions of its schema.
+  ///
+  /// @param owner the full name of its Avro record or Protobuf message; otherwise empty
+  /// @param number its Protobuf field number; otherwise 0
+  /// @param aliases its former names
+  /// @param impliesValue whether it is required, or has a default other than null
+  record Declaration(String owner, int number, List<String> aliases, boolean impliesValue) {
+    public static final Declaration NONE = new Declaration("", 0, List.of(), false);
+  }
 
   /// An `Object[]` with an element for each field. If it has one more, that is null or a `Map` of
   /// the JSON properties that the schema does not declare, or of a Protobuf message's extensions.

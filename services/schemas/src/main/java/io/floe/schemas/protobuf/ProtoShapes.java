@@ -117,7 +117,13 @@ final class ProtoShapes implements ShapeReader {
           new Shape.Struct(
               () ->
                   type.getFields().stream()
-                      .map(each -> new Shape.Field(each.getName(), field(each)))
+                      .map(
+                          each ->
+                              new Shape.Field(
+                                  each.getName(),
+                                  field(each),
+                                  new Shape.Declaration(
+                                      type.getFullName(), each.getNumber(), List.of(), false)))
                       .toList());
       shape = wellKnown(type, new Shape.Encoded(struct, decoder(type)));
       messages.put(type, shape);

@@ -69,7 +69,10 @@ public final class ConnectShapes {
     Map<String, Shape.Field> fields = new LinkedHashMap<>();
     for (JsonNode field : declared) {
       String name = field.path("field").textValue();
-      if (name == null || fields.put(name, new Shape.Field(name, of(field))) != null) {
+      var declaration =
+          new Shape.Declaration(
+              "", 0, List.of(), !field.path("optional").asBoolean() || field.hasNonNull("default"));
+      if (name == null || fields.put(name, new Shape.Field(name, of(field), declaration)) != null) {
         throw new InvalidValue("a field lacks a name of its own");
       }
     }
