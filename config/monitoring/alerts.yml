@@ -297,6 +297,17 @@ groups:
           summary: "At least {{ $value }} records became error rows or inexact rows of table {{ $labels.table }} in 30 minutes."
           runbook: docs/operating/alerts.md#floetableerrorrows
 
+      - alert: FloeTableMayDiffer
+        expr: |
+          max by (cluster, namespace, job, table) (floe_table_warnings) > 0
+          unless on (cluster, namespace, job, table) floe_table_state{state=~"off|dropping"}
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Table {{ $labels.table }} may differ from its source."
+          runbook: docs/operating/alerts.md#floetablemaydiffer
+
       - alert: FloeCertificateExpiring
         expr: |
           min without (name) (floe_certificate_expiry_timestamp_seconds) - time() < 14 * 24 * 3600

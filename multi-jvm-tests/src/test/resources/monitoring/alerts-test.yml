@@ -472,6 +472,26 @@ tests:
         eval_time: 40m
         exp_samples: []
 
+  - name: one table has warnings for a while, one has none, and one is off
+    interval: 1m
+    input_series:
+      - series: 'floe_table_warnings{job="floe", cluster="a", instance="n1", table="warned"}'
+        values: 2x9 0x9
+      - series: 'floe_table_warnings{job="floe", cluster="a", instance="n1", table="fine"}'
+        values: 0x19
+      - series: 'floe_table_warnings{job="floe", cluster="a", instance="n1", table="retired"}'
+        values: 1x19
+      - series: 'floe_table_state{job="floe", cluster="a", instance="n1", table="retired", state="off"}'
+        values: 1x19
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="FloeTableMayDiffer", cluster="a", table="warned"}', value: 1}
+      - expr: *firing
+        eval_time: 15m
+        exp_samples: []
+
   - name: disks that are full in 5 and in 8 hours
     interval: 1m
     input_series:

@@ -178,6 +178,9 @@ public final class DoctorCommand implements Runnable {
       if (kinds.contains("VOTERS_IN_ONE_RACK")) {
         except.add("too many voters in one rack");
       }
+      if (kinds.contains("TABLE_MAY_DIFFER")) {
+        except.add("tables that may differ from their sources");
+      }
       return "healthy: all is well" + except;
     }
     return Stream.of(

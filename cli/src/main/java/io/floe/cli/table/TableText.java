@@ -37,15 +37,26 @@ final class TableText {
           behind(table));
     }
     List<String> lines = new ArrayList<>(text.lines());
-    section(
-        lines,
-        tables.stream().filter(each -> each.problem() != null).map(TableText::condition).toList());
+    List<String> notes = new ArrayList<>();
+    for (TableView table : tables) {
+      if (table.problem() != null) {
+        notes.add(condition(table));
+      }
+      int warnings = warnings(table).size();
+      if (warnings > 0) {
+        notes.add(
+            "table %s may differ from its source: 'floe table status %s' shows %s"
+                .formatted(table.name(), table.name(), Nouns.counted(warnings, "warning")));
+      }
+    }
+    section(lines, notes);
     return lines;
   }
 
   static List<String> status(TableView table) {
     List<String> lines = new ArrayList<>();
     lines.add(condition(table));
+    warnings(table).forEach(each -> lines.add("warning: " + each));
     lines.add("mode: " + table.mode());
     lines.add("catalog: " + (table.catalog() == null ? "built in" : "profile " + table.catalog()));
     lines.add("location: " + Objects.toString(table.location(), UNKNOWN));
@@ -91,6 +102,10 @@ final class TableText {
             table.name(), table.state(), table.problem() == null ? "" : ": " + table.problem());
   }
 
+  private static List<String> warnings(TableView table) {
+    return table.contents() == null ? List.of() : table.contents().warnings();
+  }
+
   private static String summary(Contents contents) {
     String text =
         "%s, %s in %s"
@@ -106,6 +121,9 @@ final class TableText {
     }
     if (contents.skippedOffsets() > 0) {
       text += "; " + Nouns.counted(contents.skippedOffsets(), "offset") + " skipped";
+    }
+    if (!contents.warnings().isEmpty()) {
+      text += "; " + Nouns.counted(contents.warnings().size(), "warning");
     }
     return text;
   }

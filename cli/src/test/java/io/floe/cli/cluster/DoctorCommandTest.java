@@ -37,6 +37,14 @@ final class DoctorCommandTest {
   }
 
   @Test
+  void saysInTheVerdictThatTablesHaveWarnings() {
+    var health = new ClusterHealth(List.of(finding("INFO", "TABLE_MAY_DIFFER")), List.of());
+
+    assertThat(DoctorCommand.lines(health, true))
+        .startsWith("healthy: all is well, except for tables that may differ from their sources");
+  }
+
+  @Test
   void saysInTheVerdictThatNodesDiffer() {
     List<Finding> notes =
         List.of(finding("INFO", "VOTERS_IN_ONE_RACK"), finding("INFO", "SETTINGS_DIFFER"));

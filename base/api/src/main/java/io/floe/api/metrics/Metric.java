@@ -137,6 +137,7 @@ public enum Metric {
       Type.GAUGE,
       "Rows ever written to the table with a value that does not fit its column.",
       "table"),
+  TABLE_WARNINGS(Type.GAUGE, "Warnings that the table may differ from its source.", "table"),
   TABLE_FILES(Type.GAUGE, "Data and delete files of the table's current snapshot.", "table"),
   TABLE_SIZE_BYTES(Type.GAUGE, "Size of the files of the table's current snapshot.", "table"),
 

@@ -2,6 +2,7 @@ package io.floe.api.table;
 
 import io.floe.model.NodeId;
 import io.floe.model.table.TableMode;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,9 @@ public record TableStatus(
   ///   that the column is null or rounded and `_json` has the value
   /// @param skippedOffsets those whose loss an operator has accepted
   /// @param files of data and of deletes
+  /// @param warnings sentences that say how the table may differ from its source, and what to do.
+  ///   They quote column names, which are untrusted. The constructor keeps at most [#WARNINGS_MAX],
+  ///   and shortens each to [#WARNING_LENGTH_MAX] code points
   public record Contents(
       long committedAtMillis,
       long rows,
@@ -56,9 +60,39 @@ public record TableStatus(
       long skippedOffsets,
       long files,
       long sizeBytes,
-      List<Column> columns) {
+      List<Column> columns,
+      List<String> warnings) {
+    public static final int WARNINGS_MAX = 20;
+    public static final int WARNING_LENGTH_MAX = 1_000;
 
-    /// Contents without inexact rows.
+    public Contents {
+      // The JSON of release 0.4.0 has no warnings.
+      warnings = warnings == null ? List.of() : bounded(warnings);
+    }
+
+    /// Contents without warnings.
+    public Contents(
+        long committedAtMillis,
+        long rows,
+        long errorRows,
+        long inexactRows,
+        long skippedOffsets,
+        long files,
+        long sizeBytes,
+        List<Column> columns) {
+      this(
+          committedAtMillis,
+          rows,
+          errorRows,
+          inexactRows,
+          skippedOffsets,
+          files,
+          sizeBytes,
+          columns,
+          List.of());
+    }
+
+    /// Contents without inexact rows or warnings.
     public Contents(
         long committedAtMillis,
         long rows,
@@ -72,7 +106,48 @@ public record TableStatus(
 
     public Contents withInexactRows(long count) {
       return new Contents(
-          committedAtMillis, rows, errorRows, count, skippedOffsets, files, sizeBytes, columns);
+          committedAtMillis,
+          rows,
+          errorRows,
+          count,
+          skippedOffsets,
+          files,
+          sizeBytes,
+          columns,
+          warnings);
+    }
+
+    public Contents withWarnings(List<String> sentences) {
+      return new Contents(
+          committedAtMillis,
+          rows,
+          errorRows,
+          inexactRows,
+          skippedOffsets,
+          files,
+          sizeBytes,
+          columns,
+          sentences);
+    }
+
+    private static List<String> bounded(List<String> warnings) {
+      if (warnings.size() <= WARNINGS_MAX) {
+        return warnings.stream().map(Contents::shortened).toList();
+      }
+      List<String> first = new ArrayList<>(warnings.subList(0, WARNINGS_MAX - 1));
+      first.add(warnings.size() - first.size() + " more warnings are not shown");
+      return bounded(first);
+    }
+
+    /// Removes the middle, because a warning ends with its advice.
+    private static String shortened(String warning) {
+      if (warning.codePointCount(0, warning.length()) <= WARNING_LENGTH_MAX) {
+        return warning;
+      }
+      int half = WARNING_LENGTH_MAX / 2;
+      return warning.substring(0, warning.offsetByCodePoints(0, half - 1))
+          + "…"
+          + warning.substring(warning.offsetByCodePoints(warning.length(), -half));
     }
   }
 

@@ -4200,7 +4200,7 @@ components:
           type: object
           nullable: true
           description: Its current snapshot; null until its worker has loaded one.
-          required: [committedAtMillis, rows, errorRows, inexactRows, skippedOffsets, files, sizeBytes, columns]
+          required: [committedAtMillis, rows, errorRows, inexactRows, skippedOffsets, files, sizeBytes, columns, warnings]
           properties:
             committedAtMillis: {type: integer, format: int64}
             rows: {type: integer, format: int64}
@@ -4210,6 +4210,7 @@ components:
             files: {type: integer, format: int64}
             sizeBytes: {type: integer, format: int64}
             columns: {type: array, items: {$ref: "#/components/schemas/TableColumn"}}
+            warnings: {type: array, maxItems: 20, items: {type: string, maxLength: 1000}, description: "How the table may differ from its source, and what to do. They quote column names, so show them as plain text."}
         partitions: {type: array, items: {$ref: "#/components/schemas/TablePartition"}}
 
     TableColumn:

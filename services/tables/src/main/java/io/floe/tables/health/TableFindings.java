@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Reports this node's tables that are stuck, and what that means for the disks. No finding affects
-/// readiness, or which nodes are safe to stop.
+/// Reports this node's tables that are stuck, what that means for the disks, and the tables that
+/// have warnings. No finding affects readiness, or which nodes are safe to stop.
 ///
 /// Thread-safety: one job calls [#observe]; any thread may call [#findings].
 final class TableFindings implements FindingSource {
@@ -96,6 +96,10 @@ final class TableFindings implements FindingSource {
       if (finding != null) {
         findings.add(finding);
       }
+      TableStatus.Contents contents = table.contents();
+      if (topic != null && contents != null && !contents.warnings().isEmpty()) {
+        findings.add(mayDiffer(table.name(), contents.warnings()));
+      }
     }
     return findings.stream()
         .sorted(Comparator.comparing(Finding::severity).thenComparing(Finding::what))
@@ -137,6 +141,23 @@ final class TableFindings implements FindingSource {
               + " floe.tables.threads if the node has several tables");
     }
     return null;
+  }
+
+  /// Its severity is INFO, because scripts rely on the exit code of `floe doctor`, and an ordinary
+  /// change of a source's schema can cause a warning.
+  private static Finding mayDiffer(String table, List<String> warnings) {
+    return new Finding(
+        Severity.INFO,
+        "TABLE_MAY_DIFFER",
+        List.of(),
+        0,
+        List.of(),
+        "table %s may differ from its source: %s. The table's worker is"
+            .formatted(table, printable(warnings.getFirst())),
+        "see 'floe table status %s' for %s"
+            .formatted(
+                table,
+                warnings.size() == 1 ? "the warning" : "all " + warnings.size() + " warnings"));
   }
 
   /// The health report ends the text with "on node 1".
@@ -184,14 +205,16 @@ final class TableFindings implements FindingSource {
         .collect(Collectors.toSet());
   }
 
-  /// A problem may quote a catalog's response, and `floe doctor` prints it to a terminal.
   private static String problem(TableStatus table) {
     String text = table.problem();
-    if (text == null) {
-      return "";
-    }
+    return text == null ? "" : ": " + printable(text);
+  }
+
+  /// The text may quote a catalog's response or a column's name, and `floe doctor` prints it to a
+  /// terminal.
+  private static String printable(String text) {
     String shown =
         text.length() > PROBLEM_LENGTH_MAX ? text.substring(0, PROBLEM_LENGTH_MAX) + "…" : text;
-    return ": " + shown.replaceAll("[\\p{Cc}\\p{Cf}\\p{Cs}]+", " ");
+    return shown.replaceAll("[\\p{Cc}\\p{Cf}\\p{Cs}]+", " ");
   }
 }

@@ -28,6 +28,7 @@ record TableMetrics(Supplier<List<TableStatus>> local) implements MetricSource {
         sink.value(Metric.TABLE_ROWS, (double) contents.rows(), name);
         sink.value(Metric.TABLE_ERROR_ROWS, (double) contents.errorRows(), name);
         sink.value(Metric.TABLE_INEXACT_ROWS, (double) contents.inexactRows(), name);
+        sink.value(Metric.TABLE_WARNINGS, contents.warnings().size(), name);
         sink.value(Metric.TABLE_FILES, (double) contents.files(), name);
         sink.value(Metric.TABLE_SIZE_BYTES, (double) contents.sizeBytes(), name);
       }

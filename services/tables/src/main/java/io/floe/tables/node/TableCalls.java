@@ -30,6 +30,8 @@ import io.floe.tables.work.TableWorker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The calls of [PeerService#TABLES], since feature level 11.
@@ -55,7 +57,11 @@ final class TableCalls {
       return committed == null ? 0 : committed.contents().inexactRows();
     }
 
-    private Report withInexactRows(long count) {
+    private List<String> warnings() {
+      return committed == null ? List.of() : committed.contents().warnings();
+    }
+
+    private Report with(UnaryOperator<TableStatus.Contents> change) {
       return committed == null
           ? this
           : new Report(
@@ -64,9 +70,7 @@ final class TableCalls {
               isStopped,
               lagMillis,
               new TableWorker.Committed(
-                  committed.location(),
-                  committed.offsets(),
-                  committed.contents().withInexactRows(count)));
+                  committed.location(), committed.offsets(), change.apply(committed.contents())));
     }
   }
 
@@ -109,7 +113,10 @@ final class TableCalls {
           I64,
           I64,
           I64,
-          list(VAR_INT, record(TableStatus.Column.class, LONG_TEXT, LONG_TEXT)));
+          list(VAR_INT, record(TableStatus.Column.class, LONG_TEXT, LONG_TEXT)),
+          Format.<List<String>>of(List.class, 0, (_, _) -> {}, _ -> List.of()));
+
+  private static final Format<List<String>> WARNINGS = list(VAR_INT, LONG_TEXT);
 
   private static final Format<List<Report>> REPORT_LIST =
       list(
@@ -122,8 +129,9 @@ final class TableCalls {
               I64,
               nullable(record(TableWorker.Committed.class, TEXT, list(VAR_INT, VAR), CONTENTS))));
 
-  /// The reports are followed by the count of inexact rows of each, unless all are 0. Release 0.4.0
-  /// sends no counts, and ignores bytes after the reports.
+  /// The reports are followed by the count of inexact rows of each, and then by the warnings of
+  /// each. An empty part at the end is left out. Release 0.4.0 sends neither part, and ignores
+  /// bytes after the reports.
   static final PeerCall<ReportRequest, List<Report>> REPORTS =
       PeerCall.of(
           PeerService.TABLES,
@@ -140,16 +148,34 @@ final class TableCalls {
 
   private static void writeReports(ByteWriter out, List<Report> reports) {
     REPORT_LIST.write(out, reports);
-    if (reports.stream().anyMatch(report -> report.inexactRows() != 0)) {
+    boolean hasWarnings = reports.stream().anyMatch(report -> !report.warnings().isEmpty());
+    if (hasWarnings || reports.stream().anyMatch(report -> report.inexactRows() != 0)) {
       reports.forEach(report -> I64.write(out, report.inexactRows()));
+    }
+    if (hasWarnings) {
+      reports.forEach(report -> WARNINGS.write(out, report.warnings()));
     }
   }
 
   private static List<Report> readReports(ByteReader in) {
     List<Report> reports = new ArrayList<>(REPORT_LIST.read(in));
-    if (in.hasMore()) {
-      reports.replaceAll(report -> report.withInexactRows(I64.read(in)));
-    }
+    readPart(in, reports, I64, TableStatus.Contents::withInexactRows);
+    readPart(in, reports, WARNINGS, TableStatus.Contents::withWarnings);
     return reports;
+  }
+
+  /// Reads a value for each report, if the sender has sent this part.
+  private static <T> void readPart(
+      ByteReader in,
+      List<Report> reports,
+      Format<T> format,
+      BiFunction<TableStatus.Contents, T, TableStatus.Contents> setter) {
+    if (in.hasMore()) {
+      reports.replaceAll(
+          report -> {
+            T value = format.read(in);
+            return report.with(contents -> setter.apply(contents, value));
+          });
+    }
   }
 }

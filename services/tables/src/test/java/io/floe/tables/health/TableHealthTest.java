@@ -131,6 +131,36 @@ final class TableHealthTest {
   }
 
   @Test
+  void warningsAreCountedAndReportedWithoutMakingTheClusterUnhealthy() {
+    var contents =
+        new TableStatus.Contents(0, 5, 0, 0, 2, 800, List.of())
+            .withWarnings(List.of("column a\033[2Jb differs", "another"));
+    tables =
+        List.of(
+            new TableStatus(
+                "orders",
+                TableMode.APPEND,
+                "",
+                "",
+                State.RUNNING,
+                null,
+                null,
+                0,
+                contents,
+                List.of()));
+
+    assertThat(metrics(tables.getFirst())).contains("TABLE_WARNINGS [orders] 2.0");
+    Finding finding = findings.findings().getFirst();
+    assertThat(finding.kind()).isEqualTo("TABLE_MAY_DIFFER");
+    assertThat(finding.severity()).isEqualTo(Severity.INFO);
+    assertThat(finding.what()).contains("table orders", "column a [2Jb differs");
+    assertThat(finding.advice()).contains("floe table status orders", "all 2 warnings");
+
+    metadata = withTopic(Map.of());
+    assertThat(findings.findings()).isEmpty();
+  }
+
+  @Test
   void reportsOnlyTheMetricsThatItKnows() {
     assertThat(metrics(table(State.RUNNING, null, 1, 9)))
         .containsExactly(
@@ -140,6 +170,7 @@ final class TableHealthTest {
             "TABLE_ROWS [orders] 5.0",
             "TABLE_ERROR_ROWS [orders] 1.0",
             "TABLE_INEXACT_ROWS [orders] 3.0",
+            "TABLE_WARNINGS [orders] 0.0",
             "TABLE_FILES [orders] 2.0",
             "TABLE_SIZE_BYTES [orders] 800.0");
     assertThat(metrics(table(State.FAILING, "", 1, -1)).toString())

@@ -10,6 +10,7 @@ import io.floe.model.transaction.AbortedTransaction;
 import io.floe.tables.host.TableHost;
 import io.floe.tables.work.TableWorker;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
@@ -44,8 +45,9 @@ final class TableCallsTest {
     assertBytes(TableCalls.READ.response(), new TableHost.Unavailable("a"), "03 000161");
   }
 
-  private static List<TableCalls.Report> reports(long inexactRows) {
-    var contents = new TableStatus.Contents(4, 5, 6, inexactRows, 7, 8, 9, List.of());
+  private static List<TableCalls.Report> reports(long inexactRows, String... warnings) {
+    var contents =
+        new TableStatus.Contents(4, 5, 6, inexactRows, 7, 8, 9, List.of(), List.of(warnings));
     return List.of(
         new TableCalls.Report("a", null, false, 2, null),
         new TableCalls.Report(
@@ -58,6 +60,36 @@ final class TableCallsTest {
     String earlier = HexFormat.of().formatHex(format.encode(reports(0)));
 
     assertBytes(format, reports(10), earlier + "0000000000000000 000000000000000a");
+  }
+
+  @Test
+  void warningsFollowTheInexactRows() {
+    Format<List<TableCalls.Report>> format = TableCalls.REPORTS.response();
+    String earlier = HexFormat.of().formatHex(format.encode(reports(0)));
+
+    assertBytes(
+        format,
+        reports(0, "d", "e"),
+        earlier + "0000000000000000 0000000000000000 00 02 0164 0165");
+  }
+
+  @Test
+  void boundsTheNumberAndLengthOfWarnings() {
+    Format<List<TableCalls.Report>> format = TableCalls.REPORTS.response();
+    String warning = "column " + "🧊".repeat(50_000) + " differs; snapshot it";
+    List<TableCalls.Report> sent =
+        reports(0, Collections.nCopies(99, warning).toArray(String[]::new));
+
+    List<TableCalls.Report> received = format.decode(format.encode(sent));
+
+    assertThat(received).isEqualTo(sent);
+    List<String> warnings = received.getLast().committed().contents().warnings();
+    assertThat(warnings).hasSize(20).endsWith("80 more warnings are not shown");
+    assertThat(warnings.getFirst())
+        .startsWith("column 🧊")
+        .contains("🧊…🧊")
+        .endsWith("snapshot it");
+    assertThat(warnings.getFirst().codePoints()).hasSize(1_000);
   }
 
   @Test

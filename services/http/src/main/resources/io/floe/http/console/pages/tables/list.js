@@ -20,7 +20,7 @@ export function tablesPage(view) {
     (after, signal) => api('get', '/v1/tables', { query: { after, limit: 50 }, signal }),
     ({ items }) => (items.length === 0 ? none() : table('Tables', items, (row) => row.name, [
       { label: 'Table', kind: 'name', cell: ({ name }) => h('a', { href: href(['tables', name]) }, name) },
-      { label: 'State', cell: (row) => stateBadge(row.state) },
+      { label: 'State', cell: (row) => stateBadge(row) },
       { label: 'Mode', isOptional: true, cell: (row) => capitalize(row.mode) },
       { label: 'Rows', kind: 'number', isOptional: true, cell: (row) => count(row.contents?.rows) },
       { label: 'Error rows', kind: 'number', isOptional: true, cell: (row) => count(row.contents?.errorRows) },

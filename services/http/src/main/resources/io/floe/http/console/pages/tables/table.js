@@ -5,7 +5,7 @@ import { h } from '../../lib/dom.js';
 import { bytes, count, dateTime, duration, plural, sum, UNKNOWN } from '../../lib/format.js';
 import { href } from '../../lib/location.js';
 import { Poll } from '../../lib/poll.js';
-import { capitalize, oneLine } from '../../lib/text.js';
+import { capitalize, oneLine, sentence } from '../../lib/text.js';
 import { badge, card, facts, figures, notice, pageHeader, prose } from '../../ui/content.js';
 import { nodeLink, partitionLink, topicLink } from '../../ui/links.js';
 import { live, whenLoaded } from '../../ui/live.js';
@@ -17,9 +17,17 @@ const TONES = /** @type {const} */ ({
   starting: 'info', running: 'ok', failing: 'warning', stopped: 'critical', off: 'neutral', dropping: 'neutral',
 });
 
-/** @param {Schema<'Table'>['state']} state */
-export function stateBadge(state) {
-  return badge(TONES[state], capitalize(state));
+/** @param {Schema<'Table'>} status */
+function warningsOf({ contents }) {
+  return contents?.warnings ?? [];
+}
+
+/** @param {Schema<'Table'>} status */
+export function stateBadge(status) {
+  const { state } = status;
+  const warnings = warningsOf(status).length;
+  if (warnings === 0) return badge(TONES[state], capitalize(state));
+  return badge(state === 'running' ? 'warning' : TONES[state], `${capitalize(state)}, ${plural(warnings, 'warning')}`);
 }
 
 /** @param {Array<Schema<'TablePartition'>>} partitions */
@@ -35,9 +43,10 @@ export function lag(partitions) {
 export function tablePage(view, name) {
   const poll = new Poll(view.signal, (signal) => api('get', '/v1/tables/{table}', { path: { table: name }, signal }));
   return [
-    pageHeader({ title: name, trail: [['Tables', href(['tables'])]], status: whenLoaded(poll, ({ state }) => stateBadge(state)) }),
+    pageHeader({ title: name, trail: [['Tables', href(['tables'])]], status: whenLoaded(poll, stateBadge) }),
     live(poll, (status) => [
       status.problem !== null && notice(problemTone(status), prose(oneLine(status.problem))),
+      warningsOf(status).length > 0 && warningCard(warningsOf(status)),
       card({}, totals(status)),
       card({ title: 'Details' }, details(status)),
       status.catalog === null && status.state !== 'dropping' && card({ title: 'Connect' }, connect(status.name)),
@@ -57,6 +66,15 @@ export function tablePage(view, name) {
 function problemTone({ state, partitions, contents }) {
   if (state === 'stopped') return 'critical';
   return state === 'off' && partitions.length === 0 && contents !== null ? 'info' : 'warning';
+}
+
+/**
+ * Warnings quote column names, which must not be able to pose as commands, so they are not `prose`.
+ * @param {string[]} warnings
+ */
+function warningCard(warnings) {
+  return card({ title: 'This table may differ from its source' },
+    notice('warning', warnings.map((each) => h('p', {}, sentence(oneLine(each))))));
 }
 
 /** @param {string} text */
