@@ -233,7 +233,7 @@ final class ValueChecksTest {
               assertThat(bytes.shapeReader().read(hex(payload), new ValueBudget(100)).value())
                   .isEqualTo(ByteBuffer.wrap(Base64.getDecoder().decode(base64)));
             });
-    assertThat(Examples.encode(bytes, "'YWJj'")).isEqualTo(hex("0000000007 616263"));
+    assertThat(Examples.encode(bytes, "'YWJj'")).isEqualTo(hex("0000000007 06616263"));
     assertThat(Examples.encode(bytes, "'AmE='")).isEqualTo(hex("0000000007 040261"));
   }
 

@@ -30,13 +30,6 @@ final class AvroEncoder {
   private AvroEncoder() {}
 
   static byte[] encode(Schema schema, JsonNode value) throws IOException {
-    if (BareBytes.mayBeBare(schema)) {
-      byte[] bare = binary(schema, value, "");
-      // Bytes that seem to begin with a length need a real one, or they would be read without it.
-      if (BareBytes.isBare(schema, bare)) {
-        return bare;
-      }
-    }
     return encode(schema, value, "");
   }
 

@@ -3,8 +3,8 @@ package io.floe.schemas.avro;
 import org.apache.avro.Schema;
 
 /// Recognizes a value of the schema `"bytes"` that lacks Avro's length, as Confluent's serializers
-/// write it. Other serializers write the length, so a payload that begins with the length of its
-/// rest is read as ordinary Avro.
+/// write it. [AvroEncoder] and other serializers write the length, so a payload that begins with
+/// the length of its rest is read as ordinary Avro. Nothing else in a record tells the two apart.
 ///
 /// A decimal always needs its length: it is so short that many numbers would be misread.
 final class BareBytes {
@@ -12,13 +12,9 @@ final class BareBytes {
 
   private BareBytes() {}
 
-  static boolean mayBeBare(Schema root) {
-    return root.getType() == Schema.Type.BYTES && root.getLogicalType() == null;
-  }
-
   /// Whether the whole payload is the value.
   static boolean isBare(Schema root, byte[] payload) {
-    if (!mayBeBare(root)) {
+    if (root.getType() != Schema.Type.BYTES || root.getLogicalType() != null) {
       return false;
     }
     long zigZag = 0;
