@@ -63,14 +63,16 @@ public record ParquetFiles(TableMetadata table, FileIO io) {
           "false");
 
   /// Begins a data file, which [#finish] uploads.
-  public DataWriter<StructLike> create(Schema schema, @Nullable Integer day) {
+  ///
+  /// @param convertedColumn see [TableFileNames#dataSuffix]
+  public DataWriter<StructLike> create(Schema schema, @Nullable Integer day, int convertedColumn) {
     PartitionSpec spec = table.spec();
     PartitionData partition = new PartitionData(spec.partitionType());
     if (spec.isPartitioned()) {
       partition.set(0, day);
     }
     try {
-      return Parquet.writeData(output(".parquet"))
+      return Parquet.writeData(output(TableFileNames.dataSuffix(convertedColumn)))
           .schema(schema)
           .setAll(SETTINGS)
           .createWriterFunc(

@@ -10,7 +10,23 @@ import java.util.regex.Pattern;
 public final class TableFileNames {
   private static final Pattern OWN = Pattern.compile("(\\d{12,18})-floe-.+");
 
+  private static final Pattern CONVERTED =
+      Pattern.compile("\\d{12,18}-floe-.+-column(\\d{1,9})\\.parquet");
+
   private TableFileNames() {}
+
+  /// The end of a data file's name.
+  ///
+  /// @param convertedColumn the last replacement for a column whose values it has, or 0
+  static String dataSuffix(int convertedColumn) {
+    return (convertedColumn == 0 ? "" : "-column" + convertedColumn) + ".parquet";
+  }
+
+  /// What [#dataSuffix] was given; 0 for a file of another writer.
+  public static int convertedColumn(String location) {
+    Matcher parts = CONVERTED.matcher(name(location));
+    return parts.matches() ? Integer.parseInt(parts.group(1)) : 0;
+  }
 
   /// The location of a new file.
   ///

@@ -20,7 +20,7 @@ import org.apache.iceberg.types.Types.NestedField;
 ///
 /// A column's name is `STEM` or `STEM__TYPE`. The stem is the field's name, or `NAME__HASH` if that
 /// cannot be used. A name that looks generated cannot be used, so every column has one possible
-/// field, and the table's schema is all the state there is. Existing tables depend on these rules.
+/// field. Existing tables depend on these rules.
 final class ColumnNames {
   private static final int CHARS_MAX = 255;
   private static final int HASH_CHARS = 6;
@@ -61,10 +61,12 @@ final class ColumnNames {
       taken.add(folded(name));
       // Another engine's column "a.b" would clash with the fields of a struct "a".
       taken.add(folded(name.split("\\.", 2)[0]));
-      stems
-          .computeIfAbsent(TYPE_SUFFIX.matcher(name).replaceFirst(""), _ -> new TreeMap<>())
-          .put(name, i);
+      stems.computeIfAbsent(stemOf(name), _ -> new TreeMap<>()).put(name, i);
     }
+  }
+
+  static String stemOf(String column) {
+    return TYPE_SUFFIX.matcher(column).replaceFirst("");
   }
 
   String stem(String field) {
@@ -91,15 +93,17 @@ final class ColumnNames {
 
   /// Takes and returns the name of a new column.
   String add(String stem, Type type) {
-    String word =
-        type.isNestedType() || type instanceof Types.DecimalType
-            ? type.typeId().name().toLowerCase(Locale.ROOT)
-            : type.toString();
     String name = stem;
     for (int attempt = 1; !taken.add(folded(name)); attempt++) {
-      name = stem + "__" + word + (attempt == 1 ? "" : attempt);
+      name = stem + "__" + word(type) + (attempt == 1 ? "" : attempt);
     }
     return name;
+  }
+
+  static String word(Type type) {
+    return type.isNestedType() || type instanceof Types.DecimalType
+        ? type.typeId().name().toLowerCase(Locale.ROOT)
+        : type.toString();
   }
 
   /// Equal for names that an engine takes for the same, or that become the same in a Parquet file.

@@ -39,4 +39,10 @@ public final class Columns {
           optional(8, ERROR, Types.StringType.get()));
 
   private Columns() {}
+
+  /// That of a top-level column, or -1.
+  public static int position(String name, Schema schema) {
+    Types.NestedField column = schema.asStruct().field(name);
+    return column == null ? -1 : schema.columns().indexOf(column);
+  }
 }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// Maps one shape to a table's columns, and proposes the columns to add or widen for it.
 ///
 /// A field takes the first of: a column of its name that fits its type, a new column, a column of
-/// JSON text, and a place in `_json`. Only the limits lead to the last two.
+/// JSON text, and a place in `_json`. Only the limits lead to the last two. A [FieldMatcher]
+/// follows renamed fields, and [TypeChanges] relates the columns of one field.
 final class Evolution {
   /// Primitive columns at any level. Each takes buffers in every open Parquet file.
   private static final int COLUMNS_MAX = 1_000;
@@ -33,9 +34,29 @@ final class Evolution {
   /// The field that stands for a value which is not a struct.
   private static final String LONE_FIELD = "value";
 
-  /// @param schema the table's own instance if it needs no change
+  /// @param columns the table's own instance if it needs no change
   /// @param cell returns a struct without the fixed columns' values, or null
-  record Plan(Schema schema, int lastColumnId, Cell cell) {}
+  /// @param isRestructuring whether a column is renamed, or stored rows need a conversion
+  /// @param hasReplaced whether a value goes to one of the [ReplacedColumns]
+  /// @param warnings how older rows may differ from the source table
+  record Plan(
+      TableColumns columns,
+      Cell cell,
+      boolean isRestructuring,
+      boolean hasReplaced,
+      List<String> warnings) {
+    Plan adopted() {
+      return new Plan(columns, cell, false, hasReplaced, List.of());
+    }
+  }
+
+  /// What a plan depends on, apart from the table.
+  ///
+  /// @param schemaId 0 unless the schema is registered
+  /// @param age null unless the shape is that of a source table's row
+  /// @param isReplayed whether the table has converted the record before, so nothing is renamed or
+  ///   replaced for it
+  record Input(Shape shape, int schemaId, SourceTable.@Nullable Age age, boolean isReplayed) {}
 
   /// A column's type after the evolution, and the conversion to it.
   private record Mapping(Type type, Cell cell) {}
@@ -44,24 +65,39 @@ final class Evolution {
   private final List<Shape> path = new ArrayList<>();
 
   private final Types.StructType table;
+  private final Input input;
+  private final ColumnHistory.Draft history;
   private int lastColumnId;
   private int room;
   private int visits;
+  private boolean hasReplaced;
 
-  private Evolution(Types.StructType table, int lastColumnId) {
-    this.table = table;
-    this.lastColumnId = lastColumnId;
-    this.room = COLUMNS_MAX - primitives(table);
+  private Evolution(Input input, TableColumns columns) {
+    this.input = input;
+    table = columns.schema().asStruct();
+    history = new ColumnHistory.Draft(columns.history);
+    lastColumnId = columns.lastColumnId();
+    room = COLUMNS_MAX - primitives(table);
   }
 
-  static Plan plan(Shape shape, Schema table, int lastColumnId) {
-    Evolution evolution = new Evolution(table.asStruct(), lastColumnId);
-    Mapping mapping = evolution.root(shape);
-    List<NestedField> columns = mapping.type().asStructType().fields();
+  static Plan plan(Input input, TableColumns table) {
+    Evolution evolution = new Evolution(input, table);
+    Mapping mapping = evolution.root(input.shape());
+    List<NestedField> fields = mapping.type().asStructType().fields();
+    Schema old = table.schema();
+    boolean isSameSchema = fields.equals(old.columns());
+    ColumnHistory history = evolution.history.done();
     return new Plan(
-        columns.equals(table.columns()) ? table : new Schema(columns, table.identifierFieldIds()),
-        evolution.lastColumnId,
-        mapping.cell());
+        isSameSchema && history.equals(table.history)
+            ? table
+            : new TableColumns(
+                isSameSchema ? old : new Schema(fields, old.identifierFieldIds()),
+                evolution.lastColumnId,
+                history),
+        mapping.cell(),
+        evolution.history.isRestructured,
+        evolution.hasReplaced,
+        List.copyOf(evolution.history.warnings));
   }
 
   private Mapping root(Shape shape) {
@@ -77,9 +113,25 @@ final class Evolution {
   }
 
   private Mapping struct(List<Shape.Field> fields, List<NestedField> existing) {
-    List<NestedField> columns = new ArrayList<>(existing);
+    boolean isRoot = path.size() == 1;
+    SourceTable.Age age = isRoot ? input.age() : null;
+    FieldMatcher matcher =
+        age == null
+            ? new DeclaredRenames(
+                history,
+                input.schemaId(),
+                !input.isReplayed(),
+                (shape, type) -> fits(shape, type, true))
+            : new SourceChanges(history, age);
+    StructColumns named = new StructColumns(existing, isRoot);
+    if (visits <= VISITS_MAX) {
+      matcher.match(
+          fields.stream().limit(VISITS_MAX).filter(field -> !isUntyped(field)).toList(), named);
+    }
+    TypeChanges changes = new TypeChanges(history, age, !input.isReplayed());
+    List<NestedField> columns = named.list;
     List<Integer> indexes = new ArrayList<>(Collections.nCopies(columns.size(), -1));
-    ColumnNames names = new ColumnNames(existing, path.size() == 1);
+    ColumnNames names = named.names();
     Set<String> stems = new HashSet<>();
     List<Cell> cells = new ArrayList<>();
     for (Shape.Field field : fields) {
@@ -91,28 +143,44 @@ final class Evolution {
         cells.add(Cell.withoutColumn(shape));
         continue;
       }
-      String stem = names.stem(field.name());
-      int position = find(shape, names.positions(stem), existing);
+      String stem = named.stem(field.name());
+      List<Integer> candidates = changes.candidates(names.positions(stem), columns);
+      int position = find(shape, candidates, columns);
       if (position < 0 && isNested(stored(shape)) && width(shape, room) > room) {
         shape = new Shape.Encoded(Scalar.JSON, (value, _) -> new Shaped(field.shape(), value));
-        position = find(shape, names.positions(stem), existing);
+        position = find(shape, candidates, columns);
       }
       // Two fields have one stem only if their hashes collide.
       if (!stems.add(stem) || (position < 0 && room <= 0)) {
         cells.add(Cell.withoutColumn(field.shape()));
-      } else if (position < 0) {
+        continue;
+      }
+      int whole = changes.whole(names.positions(stem), columns);
+      if (position < 0) {
         int id = ++lastColumnId;
         Mapping added = map(shape, null);
+        position = columns.size();
         columns.add(NestedField.optional(id, names.add(stem, added.type()), added.type()));
         indexes.add(cells.size());
-        cells.add(added.cell());
+        if (whole >= 0) {
+          changes.added(position, whole, columns);
+        }
+        Type type = columns.get(position).type();
+        cells.add(type.equals(added.type()) ? added.cell() : map(shape, type).cell());
       } else {
-        NestedField column = existing.get(position);
+        NestedField column = columns.get(position);
         Mapping kept = map(shape, column.type());
         columns.set(position, NestedField.from(column).ofType(kept.type()).build());
         indexes.set(position, cells.size());
+        changes.kept(position, whole, columns);
         cells.add(kept.cell());
       }
+      int id = columns.get(position).fieldId();
+      hasReplaced |= history.replacements.containsKey(id);
+      matcher.mapped(field, id);
+    }
+    if (matcher instanceof SourceChanges source) {
+      source.finish();
     }
     return new Mapping(
         Types.StructType.of(columns),

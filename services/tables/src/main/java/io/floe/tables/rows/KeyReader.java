@@ -18,6 +18,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CharsetEncoder;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import org.apache.iceberg.StructLike;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,8 @@ public final class KeyReader {
   /// Debezium sets it on the insert that follows the change of a primary key.
   private static final byte[] OLD_KEY_HEADER = "__debezium.oldkey".getBytes(UTF_8);
 
+  private static final byte[] NEW_KEY_HEADER = "__debezium.newkey".getBytes(UTF_8);
+
   private final boolean isPrimaryKey;
   private final String subject;
   private final SchemaSource schemas;
@@ -38,6 +41,7 @@ public final class KeyReader {
   private final SchemaFrame frame = new SchemaFrame();
   private final CharsetEncoder encoder = UTF_8.newEncoder();
   private boolean hasSeenHeader;
+  private @Nullable KeyColumns lastColumns;
 
   public KeyReader(TableMode mode, String topic, SchemaSource schemas, SchemaCache cache) {
     this.isPrimaryKey = mode == TableMode.DEBEZIUM;
@@ -79,6 +83,12 @@ public final class KeyReader {
     return header == null ? null : of(header, null);
   }
 
+  /// The key that the record's row gets, if it is deleted for a change of its primary key.
+  public @Nullable RowKey laterKey(RecordCursor record) {
+    ByteBuffer header = header(record, NEW_KEY_HEADER);
+    return header == null ? null : of(header, null);
+  }
+
   private static @Nullable ByteBuffer header(RecordCursor record, byte[] name) {
     return record.findLastHeader(name) && record.foundHeaderSize() > 0
         ? record.buffer().slice(record.foundHeaderPosition(), record.foundHeaderSize())
@@ -89,7 +99,7 @@ public final class KeyReader {
     byte[] bytes = new byte[key.remaining()];
     key.get(key.position(), bytes);
     try {
-      String text = null;
+      KeyText.Result text = null;
       if ((header != null || (bytes.length > 0 && (bytes[0] & ~1) == 0))
           && frame.read(key, header)) {
         text = framed(new ValueBudget(bytes.length));
@@ -98,29 +108,33 @@ public final class KeyReader {
         text = KeyText.of(reader.jsonKey(bytes, budget), isPrimaryKey, budget);
       }
       if (text != null) {
-        ByteBuffer encoded = encoder.encode(CharBuffer.wrap(text));
+        ByteBuffer encoded = encoder.encode(CharBuffer.wrap(text.text()));
         byte[] identity = new byte[encoded.remaining()];
         encoded.get(identity);
-        return new RowKey(true, identity);
+        // A round holds many keys with the same columns.
+        lastColumns = Objects.equals(lastColumns, text.columns()) ? lastColumns : text.columns();
+        return new RowKey(true, identity, lastColumns);
       }
     } catch (InvalidValue | CharacterCodingException | ArithmeticException _) {
       // Any bytes are a valid key, also if they only look like JSON or like a schema id.
     }
-    return new RowKey(false, bytes);
+    return new RowKey(false, bytes, null);
   }
 
-  private String framed(ValueBudget budget) {
+  private KeyText.Result framed(ValueBudget budget) {
     Shaped key = reader.read(frame, budget);
-    String text = KeyText.of(key, isPrimaryKey, budget);
+    KeyText.Result text = KeyText.of(key, isPrimaryKey, budget);
     if (isPrimaryKey) {
       return text;
     }
     int id = reader.schemaId();
     // Fields that a later schema adds have defaults in Protobuf, but leave the bytes as they are.
-    return type(id)
-        + (reader.format(id) == SchemaFormat.PROTOBUF
-            ? HexFormat.of().formatHex(frame.payload(SchemaFormat.PROTOBUF))
-            : text);
+    return new KeyText.Result(
+        type(id)
+            + (reader.format(id) == SchemaFormat.PROTOBUF
+                ? HexFormat.of().formatHex(frame.payload(SchemaFormat.PROTOBUF))
+                : text.text()),
+        null);
   }
 
   /// With subjects that are named after record types, a topic has keys of several types.

@@ -1,6 +1,7 @@
 package io.floe.tables.rows;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.floe.schemas.format.InvalidValue;
 import io.floe.schemas.format.Shape;
 import io.floe.schemas.format.Shape.Scalar;
 import io.floe.schemas.format.Shaped;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Writes a key's value as text that does not depend on its format or on the width of its types.
@@ -23,9 +25,13 @@ import org.jspecify.annotations.Nullable;
 final class KeyText {
   private static final int PLAIN_SCALE_MAX = 1_000;
 
+  /// @param columns null unless it is a primary key
+  record Result(String text, @Nullable KeyColumns columns) {}
+
   private final boolean isPrimaryKey;
   private final ValueBudget budget;
   private final StringBuilder out = new StringBuilder();
+  private @Nullable KeyColumns columns;
 
   private KeyText(boolean isPrimaryKey, ValueBudget budget) {
     this.isPrimaryKey = isPrimaryKey;
@@ -36,10 +42,10 @@ final class KeyText {
   ///
   /// @param isPrimaryKey whether the fields are a database's columns. These keep their identity
   ///   when they are renamed, or change from a number to text
-  static String of(Shaped key, boolean isPrimaryKey, ValueBudget budget) {
+  static Result of(Shaped key, boolean isPrimaryKey, ValueBudget budget) {
     KeyText text = new KeyText(isPrimaryKey, budget);
     text.write(key.shape(), key.value(), 1);
-    return text.out.toString();
+    return new Result(text.out.toString(), text.columns);
   }
 
   private void write(Shape shape, @Nullable Object value, int depth) {
@@ -110,11 +116,40 @@ final class KeyText {
   /// An optional field that a later schema adds is null in the old keys, and so does not count.
   private void fields(Map<String, Shaped> fields, int depth) {
     if (isPrimaryKey && depth == 1) {
-      fields.values().forEach(each -> write(each.shape(), each.value(), depth + 1));
+      StringBuilder kinds = new StringBuilder();
+      fields.values().forEach(each -> kinds.append(column(each, depth + 1)));
+      columns = new KeyColumns(List.copyOf(fields.keySet()), kinds.toString());
     } else {
       Map<String, Shaped> sorted = new TreeMap<>(fields);
       sorted.values().removeIf(each -> each.value() == null);
       named(sorted, depth);
+    }
+  }
+
+  /// Writes a column of a primary key, and returns its kind. A date or timestamp is written in
+  /// microseconds if that is exact, because its unit changes with its precision.
+  private char column(Shaped column, int depth) {
+    Shape type = column.shape().decoded();
+    boolean isTime =
+        type == Scalar.DATE || type == Scalar.LOCAL_TIMESTAMP || type == Scalar.TIMESTAMP;
+    Long micros = isTime ? exactMicros(column) : null;
+    if (micros == null) {
+      write(column.shape(), column.value(), depth);
+    } else {
+      text('t', micros.toString());
+    }
+    return type == Scalar.TIMESTAMP ? 'z' : isTime ? 't' : 'v';
+  }
+
+  private @Nullable Long exactMicros(Shaped time) {
+    try {
+      return switch (time.shape().decode(time.value(), budget)) {
+        case Integer days -> Math.multiplyExact(days.longValue(), TimeUnit.DAYS.toMicros(1));
+        case Long micros -> micros;
+        case null, default -> null;
+      };
+    } catch (InvalidValue | ArithmeticException _) {
+      return null;
     }
   }
 

@@ -52,6 +52,7 @@ public final class RowComparison {
   private final TableMode mode;
   private final RowConverter converter;
   private final Schema table;
+  private final ReplacedColumns replaced;
   private final int valueAt;
   private final int errorAt;
 
@@ -74,16 +75,18 @@ public final class RowComparison {
   /// @param history the schemas that the table has had
   public RowComparison(TableMode mode, RowConverter converter, List<Schema> history) {
     this.mode = mode;
-    this.converter = converter;
+    this.converter = converter.replaying();
+    TableColumns columns = converter.columns();
+    replaced = columns.replaced();
     table = converter.schema();
-    valueAt = UnchangedValues.position(Columns.VALUE, table);
-    errorAt = UnchangedValues.position(Columns.ERROR, table);
+    valueAt = Columns.position(Columns.VALUE, table);
+    errorAt = Columns.position(Columns.ERROR, table);
     for (Schema earlier : history) {
       earlier
           .idToName()
           .forEach(
               (id, name) -> {
-                if (!name.equals(table.findColumnName(id))) {
+                if (!name.equals(table.findColumnName(id)) && !columns.hasRenamed(id)) {
                   droppedNames.add(name);
                 }
               });
@@ -202,12 +205,18 @@ public final class RowComparison {
         differing = isSameJson((String) wanted, (String) found, unchanged) ? null : name;
       } else if (name.equals(Columns.VALUE) || name.equals(Columns.HEADERS)) {
         differing = difference(column.fieldId(), column.type(), wanted, found);
-      } else if (!SKIPPED.contains(name) && !unchanged.contains(name)) {
+      } else if (!SKIPPED.contains(name) && !isUnchanged(name, unchanged)) {
         differing = fieldDifference(column, wanted, found);
       }
       first = first == null ? differing : first;
     }
     return first;
+  }
+
+  /// A replaced column passes its unchanged value on.
+  private static boolean isUnchanged(String column, Set<String> unchanged) {
+    return !unchanged.isEmpty()
+        && unchanged.stream().map(ColumnNames::stemOf).anyMatch(ColumnNames.stemOf(column)::equals);
   }
 
   private @Nullable String fieldDifference(
@@ -217,7 +226,7 @@ public final class RowComparison {
       if (found != null && name(id).startsWith(Columns.HEADERS + ".")) {
         return name(id);
       }
-      if (found != null) {
+      if (found != null && !replaced.contains(id)) {
         triedStrays.set(id);
       }
       return null;

@@ -13,8 +13,11 @@ import io.floe.schemas.shape.ShapeJson;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.StructLike;
@@ -33,11 +36,29 @@ public final class RowConverter {
   /// An empty header takes two bytes in a record, and a hundred in a row.
   private static final int HEADERS_MAX = 100_000;
 
+  /// What a record needs, if that is more than new or wider columns.
+  public sealed interface Change {}
+
+  /// The source table has a new version.
+  public record Altered() implements Change {}
+
+  /// It had one, but later events of the old version were converted first. If that is accepted, the
+  /// row has a warning.
+  public record Overtaken() implements Change {}
+
+  /// A column is renamed, or the stored rows need a conversion.
+  ///
+  /// @param warnings see [Row]
+  public record Restructuring(TableColumns columns, List<String> warnings) implements Change {}
+
+  /// @param signature see [SourceTable#signature]
+  private record Plans(long signature, Map<Moment, Evolution.Plan> byVersion) {}
+
   private final TableMode mode;
   private final ValueReader reader;
 
-  /// The plans that start from the current schema.
-  private final IdentityHashMap<Shape, Evolution.Plan> plans = new IdentityHashMap<>();
+  /// The plans that start from the current columns, by shape and the source table's version.
+  private final IdentityHashMap<Shape, Plans> plans = new IdentityHashMap<>();
 
   // New columns come last, so these positions never change.
   private final int partitionAt;
@@ -50,8 +71,13 @@ public final class RowConverter {
   private final int errorAt;
   private final int[] headerIndexes;
 
-  private Schema schema;
-  private int lastColumnId;
+  private TableColumns columns;
+  private ReplacedColumns replaced;
+
+  /// The latest event. The columns have that of an earlier round, or the start of their version.
+  private Moment readUntil;
+
+  private boolean isReplaying;
 
   /// Of the record that is being converted.
   private long eventMicros;
@@ -60,18 +86,19 @@ public final class RowConverter {
   private int[] indexes = {};
 
   /// @param subjects the topic's `floe.schema.subjects`
-  /// @param tableSchema has the columns of [Columns#INITIAL], in any order
+  /// @param table has the columns of [Columns#INITIAL], in any order
   public RowConverter(
       TableMode mode,
       List<String> subjects,
       SchemaSource schemas,
       SchemaCache cache,
-      Schema tableSchema,
-      int lastColumnId) {
+      TableColumns table) {
     this.mode = mode;
     this.reader = new ValueReader(subjects, schemas, cache, plans::clear);
-    this.schema = tableSchema;
-    this.lastColumnId = lastColumnId;
+    columns = table;
+    replaced = table.replaced();
+    readUntil = table.history.source().readUntil();
+    Schema tableSchema = table.schema();
     List<String> names = tableSchema.columns().stream().map(NestedField::name).toList();
     partitionAt = names.indexOf(Columns.PARTITION);
     offsetAt = names.indexOf(Columns.OFFSET);
@@ -95,12 +122,18 @@ public final class RowConverter {
 
   /// Errors: those of [SchemaSource#latest]. A bad record is an error row, and adds no column.
   public Row convert(int partition, RecordCursor record) {
+    return convert(partition, record, _ -> true);
+  }
+
+  /// The row is [Row.Kind#DEFERRED] if the record needs a change that is not accepted.
+  public Row convert(int partition, RecordCursor record, Predicate<Change> accepts) {
     if (indexes.length == 0) {
-      adopt(OptionalColumns.of(schema));
+      adopt(
+          new TableColumns(OptionalColumns.of(schema()), columns.lastColumnId(), columns.history));
     }
     Row row;
     try {
-      row = convertValue(record);
+      row = convertValue(record, accepts);
     } catch (InvalidValue e) {
       int id = reader.schemaId();
       row = empty(Row.Kind.ERROR);
@@ -119,23 +152,38 @@ public final class RowConverter {
 
   /// The schema of the last row. It is the same instance until [#convert] evolves it.
   public Schema schema() {
-    return schema;
+    return columns.schema();
   }
 
-  public int lastColumnId() {
-    return lastColumnId;
+  /// The columns after the last row.
+  public TableColumns columns() {
+    ColumnHistory history = columns.history;
+    return new TableColumns(
+        schema(), columns.lastColumnId(), history.with(history.source().readUntil(readUntil)));
+  }
+
+  /// Makes a change that was deferred.
+  public void accept(Restructuring change) {
+    adopt(change.columns());
+  }
+
+  /// From now on, the records are ones that the table has. They rename and replace no column.
+  public RowConverter replaying() {
+    isReplaying = true;
+    return this;
   }
 
   ValueReader reader() {
     return reader;
   }
 
-  private Row convertValue(RecordCursor record) {
+  private Row convertValue(RecordCursor record, Predicate<Change> accepts) {
     eventMicros = 0;
     ValueBudget budget = new ValueBudget(record.valueSize());
     Shaped shaped = reader.read(record, budget);
+    ChangeEvents.Event event = null;
     if (shaped != null && mode == TableMode.DEBEZIUM) {
-      ChangeEvents.Event event = ChangeEvents.read(shaped, budget);
+      event = ChangeEvents.read(shaped, budget);
       eventMicros = event.micros();
       if (event.kind() == Row.Kind.TRUNCATE) {
         return empty(Row.Kind.TRUNCATE);
@@ -156,46 +204,108 @@ public final class RowConverter {
     if (shaped == null || value == null) {
       return empty(Row.Kind.VALUE);
     }
-    return value instanceof String text && shaped.shape().equals(ValueReader.PLAIN)
-        ? row(null, JsonTrees.checked(text), false)
-        : typed(shaped.shape(), value, budget);
+    if (value instanceof String text && shaped.shape().equals(ValueReader.PLAIN)) {
+      return new Row(Row.Kind.VALUE, values(null, JsonTrees.checked(text)), eventMicros, false);
+    }
+    Shape shape = shaped.shape();
+    if (event == null || !(shape.decoded() instanceof Shape.Struct)) {
+      return typed(shape, null, value, budget, accepts);
+    }
+    ChangeEvents.Event change = event;
+    Moment moment = change.moment(record.timestamp());
+    SourceTable source = columns.history.source();
+    long signature = plans(shape).signature();
+    SourceTable.Age age =
+        source.age(
+            signature,
+            moment,
+            () -> change.origin(budget),
+            isReplaying || source.readUntil().isAfter(moment));
+    if (age instanceof SourceTable.Altered && readUntil.isAfter(moment)) {
+      if (!accepts.test(new Overtaken())) {
+        return empty(Row.Kind.DEFERRED);
+      }
+      age = source.age(signature, moment, () -> change.origin(budget), true);
+    }
+    Row row = typed(shape, age, value, budget, accepts);
+    if (row.kind() == Row.Kind.VALUE && moment.isAfter(readUntil)) {
+      readUntil = moment;
+    }
+    return row;
   }
 
-  private Row typed(Shape shape, Object value, ValueBudget budget) {
-    Evolution.Plan plan = plans.get(shape);
-    if (plan == null) {
+  private Plans plans(Shape shape) {
+    Plans known = plans.get(shape);
+    if (known == null) {
       if (plans.size() >= PLANS_MAX) {
         plans.clear();
       }
-      plan = Evolution.plan(shape, schema, lastColumnId);
-      plans.put(shape, plan);
+      long signature =
+          mode == TableMode.DEBEZIUM && shape.decoded() instanceof Shape.Struct row
+              ? SourceTable.signature(row)
+              : 0;
+      known = new Plans(signature, new HashMap<>());
+      plans.put(shape, known);
+    }
+    return known;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // A plan keeps the instance unless it changes the columns.
+  private Row typed(
+      Shape shape,
+      SourceTable.@Nullable Age age,
+      Object value,
+      ValueBudget budget,
+      Predicate<Change> accepts) {
+    boolean isAltered = age instanceof SourceTable.Altered;
+    Moment version = age == null ? Moment.FIRST : age.since();
+    Evolution.Plan plan = isAltered ? null : plans(shape).byVersion().get(version);
+    if (plan == null) {
+      plan =
+          Evolution.plan(new Evolution.Input(shape, reader.schemaId(), age, isReplaying), columns);
+      if (!isAltered) {
+        plans(shape).byVersion().put(version, plan);
+      }
     }
     Cell.Context context = new Cell.Context(budget);
     StructLike fields = (StructLike) plan.cell().convert(value, context);
     Object rest = context.takeRest();
     String json = rest == null ? null : ShapeJson.print(Scalar.JSON, rest, budget);
     // Only now is the record known to be good.
-    if (!plan.schema().equals(schema)) {
-      adopt(plan.schema());
-      lastColumnId = plan.lastColumnId();
-      plans.put(shape, plan);
+    if (plan.columns() != columns) {
+      if ((isAltered || plan.isRestructuring())
+          && !accepts.test(
+              plan.isRestructuring()
+                  ? new Restructuring(plan.columns(), plan.warnings())
+                  : new Altered())) {
+        return empty(Row.Kind.DEFERRED);
+      }
+      adopt(plan.columns());
+      plans(shape).byVersion().put(version, isAltered ? plan.adopted() : plan);
     }
-    return row(fields, json, context.hasMisfit);
+    StructLike values = values(fields, json);
+    boolean hasMisfit = context.hasMisfit;
+    if (plan.hasReplaced()) {
+      values = UnchangedValues.widened(values, schema());
+      hasMisfit |= !replaced.fill(values);
+    }
+    return new Row(Row.Kind.VALUE, values, eventMicros, hasMisfit, plan.warnings(), !isAltered);
   }
 
-  private void adopt(Schema next) {
-    schema = next;
-    indexes = IntStream.range(0, next.columns().size()).toArray();
+  private void adopt(TableColumns next) {
+    columns = next;
+    replaced = next.replaced();
+    indexes = IntStream.range(0, schema().columns().size()).toArray();
     plans.clear();
   }
 
-  private Row row(@Nullable StructLike fields, @Nullable String json, boolean hasMisfit) {
+  private StructLike values(@Nullable StructLike fields, @Nullable String json) {
     @Nullable Object[] values = new Object[indexes.length];
     for (int i = 0; fields != null && i < values.length; i++) {
       values[i] = fields.get(i, Object.class);
     }
     values[jsonAt] = json;
-    return new Row(Row.Kind.VALUE, new Struct(values, indexes), eventMicros, hasMisfit);
+    return new Struct(values, indexes);
   }
 
   private Row empty(Row.Kind kind) {

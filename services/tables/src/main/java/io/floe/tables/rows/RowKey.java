@@ -12,11 +12,18 @@ public final class RowKey implements Comparable<RowKey> {
 
   private final boolean isDecoded;
   private final byte[] bytes;
+  private final @Nullable KeyColumns columns;
 
   /// @param isDecoded whether the bytes stand for the key's value, or are the key itself
-  RowKey(boolean isDecoded, byte[] bytes) {
+  RowKey(boolean isDecoded, byte[] bytes, @Nullable KeyColumns columns) {
     this.isDecoded = isDecoded;
     this.bytes = bytes;
+    this.columns = columns;
+  }
+
+  /// Null unless it is a source table's primary key. They are no part of the identity.
+  public @Nullable KeyColumns columns() {
+    return columns;
   }
 
   public int sizeBytes() {

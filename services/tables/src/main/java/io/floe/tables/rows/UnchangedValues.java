@@ -113,8 +113,8 @@ public final class UnchangedValues {
   /// Takes a value from an earlier row of the same schema, and returns whether that row had it. If
   /// not, the value becomes null.
   public static boolean copy(String name, @Nullable StructLike from, StructLike to, Schema schema) {
-    int column = Columns.INITIAL.findField(name) == null ? position(name, schema) : -1;
-    int jsonColumn = position(Columns.JSON, schema);
+    int column = Columns.INITIAL.findField(name) == null ? Columns.position(name, schema) : -1;
+    int jsonColumn = Columns.position(Columns.JSON, schema);
     Object value = from == null || column < 0 ? null : from.get(column, Object.class);
     JsonNode property = from == null ? null : object(from.get(jsonColumn, String.class)).get(name);
     boolean isKnown =
@@ -131,11 +131,6 @@ public final class UnchangedValues {
       to.set(jsonColumn, json.isEmpty() ? null : ShapeJson.print(Scalar.JSON, json, budget()));
     }
     return isKnown;
-  }
-
-  public static int position(String name, Schema schema) {
-    NestedField column = schema.asStruct().field(name);
-    return column == null ? -1 : schema.columns().indexOf(column);
   }
 
   /// Empty unless the text is an object within the limits of a record.

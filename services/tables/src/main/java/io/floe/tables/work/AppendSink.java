@@ -6,6 +6,7 @@ import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordCursor;
 import io.floe.tables.rows.Columns;
 import io.floe.tables.rows.Row;
+import io.floe.tables.rows.RowConverter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.iceberg.AppendFiles;
 import org.apache.iceberg.SnapshotUpdate;
 
@@ -38,13 +40,15 @@ final class AppendSink extends RowSink {
 
   AppendSink(TableVersion table) {
     super(table);
-    timestampColumn =
-        table.base.schema().columns().indexOf(table.base.schema().findField(Columns.TIMESTAMP));
+    timestampColumn = Columns.position(Columns.TIMESTAMP, table.base.schema());
   }
 
   @Override
-  void add(int partition, RecordCursor record) {
-    Row row = convert(partition, record);
+  boolean add(int partition, RecordCursor record, Predicate<RowConverter.Change> accepts) {
+    Row row = convert(partition, record, accepts);
+    if (row.kind() == Row.Kind.DEFERRED) {
+      return false;
+    }
     Optional<Integer> day =
         Optional.ofNullable(row.values().get(timestampColumn, Long.class))
             .map(micros -> (int) TimeUnit.MICROSECONDS.toDays(micros));
@@ -57,6 +61,7 @@ final class AppendSink extends RowSink {
       waiting.computeIfAbsent(day, _ -> new ArrayList<>()).add(new Waiting(partition, copy));
       waitingBytes += copy.length + ENTRY_BYTES;
     }
+    return true;
   }
 
   @Override
@@ -75,12 +80,12 @@ final class AppendSink extends RowSink {
           for (Waiting each : records) {
             RecordCursor record = reader.open(ByteBuffer.wrap(each.batch()), 0);
             while (record.next()) {
-              write(day, convert(each.partition(), record));
+              write(day, convert(each.partition(), record, _ -> true));
             }
           }
           closeFiles();
         });
-    table.evolve(converter.schema(), converter.lastColumnId());
+    table.evolve(converter.columns());
     AppendFiles append = table.updates().newAppend();
     written.forEach(append::appendFile);
     return append;

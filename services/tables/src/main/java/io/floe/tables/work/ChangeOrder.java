@@ -21,45 +21,22 @@ record ChangeOrder(@Nullable Origin truncation, Map<Integer, Long> deletionsFrom
     Map<Integer, Long> deletionsFrom = new HashMap<>();
     for (String pair : values.getOrDefault(DELETIONS, "").split(",", -1)) {
       if (!pair.isEmpty()) {
-        String[] parts = parts(pair, 2);
+        String[] parts = pair.split(":", -1);
+        if (parts.length != 2) {
+          throw new NumberFormatException(pair);
+        }
         deletionsFrom.put(Integer.parseInt(parts[0]), Long.parseLong(parts[1]));
       }
     }
     String truncation = values.getOrDefault(TRUNCATION, "");
-    if (truncation.isEmpty()) {
-      return new ChangeOrder(null, deletionsFrom);
-    }
-    String[] parts = parts(truncation, 4);
-    return new ChangeOrder(
-        new Origin(
-            Integer.parseInt(parts[0]),
-            Long.parseLong(parts[1]),
-            Long.parseLong(parts[2]),
-            Long.parseLong(parts[3])),
-        deletionsFrom);
-  }
-
-  private static String[] parts(String text, int count) {
-    String[] parts = text.split(":", -1);
-    if (parts.length != count) {
-      throw new NumberFormatException(text);
-    }
-    return parts;
+    return new ChangeOrder(truncation.isEmpty() ? null : Origin.parse(truncation), deletionsFrom);
   }
 
   Map<String, String> properties() {
     Origin last = truncation;
     return Map.of(
         TRUNCATION,
-        last == null
-            ? ""
-            : last.partition()
-                + ":"
-                + last.offset()
-                + ":"
-                + last.millis()
-                + ":"
-                + last.eventMicros(),
+        last == null ? "" : last.format(),
         DELETIONS,
         new TreeMap<>(deletionsFrom)
             .entrySet().stream()

@@ -2,6 +2,9 @@ package io.floe.tables.work;
 
 import io.floe.model.table.TableRecord;
 import io.floe.tables.catalog.TableLayout;
+import io.floe.tables.files.LiveFile;
+import io.floe.tables.files.TableFileNames;
+import io.floe.tables.rows.ReplacedColumns;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -18,24 +21,28 @@ import org.apache.iceberg.TableMetadata;
 /// @param inexactRows those with a value that does not fit its column
 /// @param skippedOffsets how many an operator has given up
 /// @param retainedFromDay the table's retention has dropped days before this one
+/// @param convertedColumn every row has its value in the replacements up to this column
 record Checkpoint(
     List<Long> offsets,
     long errorRows,
     long inexactRows,
     long skippedOffsets,
     long retainedFromDay,
-    ChangeOrder order) {
+    ChangeOrder order,
+    int convertedColumn,
+    Warnings warnings) {
   private static final String OFFSETS = "floe.offsets";
   private static final String ERROR_ROWS = "floe.error-rows";
   private static final String INEXACT_ROWS = "floe.inexact-rows";
   private static final String SKIPPED = "floe.skipped-offsets";
   private static final String RETAINED = "floe.retained-from-day";
+  private static final String CONVERTED = "floe.converted-column";
   private static final String SEQUENCE_NUMBER = "floe.sequence-number";
 
   static Checkpoint of(TableRecord table, TableMetadata metadata) {
     Snapshot snapshot = metadata.currentSnapshot();
     if (snapshot == null && table.metadataLocation().isEmpty()) {
-      return new Checkpoint(table.offsets(), 0, 0, 0, 0, ChangeOrder.NONE);
+      return new Checkpoint(table.offsets(), 0, 0, 0, 0, ChangeOrder.NONE, 0, Warnings.NONE);
     }
     while (snapshot != null) {
       if (snapshot.summary().containsKey(OFFSETS)) {
@@ -93,7 +100,11 @@ record Checkpoint(
           Long.parseLong(values.getOrDefault(INEXACT_ROWS, metadata.property(INEXACT_ROWS, "0"))),
           Long.parseLong(values.getOrDefault(SKIPPED, "")),
           Long.parseLong(values.getOrDefault(RETAINED, "")),
-          ChangeOrder.parse(values));
+          ChangeOrder.parse(values),
+          // A file of release 0.4.0 lacks these values, so its snapshots must read as 0.
+          Integer.parseInt(values.getOrDefault(CONVERTED, "0")),
+          Warnings.parse(
+              values.getOrDefault(Warnings.PROPERTY, metadata.property(Warnings.PROPERTY, ""))));
     } catch (NumberFormatException _) {
       throw TableLayout.changed("its floe.* properties were changed");
     }
@@ -112,7 +123,11 @@ record Checkpoint(
             SKIPPED,
             Long.toString(skippedOffsets),
             RETAINED,
-            Long.toString(retainedFromDay)));
+            Long.toString(retainedFromDay),
+            CONVERTED,
+            Integer.toString(convertedColumn),
+            Warnings.PROPERTY,
+            warnings.format()));
     return properties;
   }
 
@@ -130,20 +145,55 @@ record Checkpoint(
         inexactRows,
         skippedOffsets + moreSkipped,
         retainedFromDay,
-        order);
+        order,
+        convertedColumn,
+        warnings);
   }
 
   Checkpoint plusInexactRows(long more) {
     return new Checkpoint(
-        offsets, errorRows, inexactRows + more, skippedOffsets, retainedFromDay, order);
+        offsets,
+        errorRows,
+        inexactRows + more,
+        skippedOffsets,
+        retainedFromDay,
+        order,
+        convertedColumn,
+        warnings);
   }
 
-  Checkpoint with(ChangeOrder next) {
-    return new Checkpoint(offsets, errorRows, inexactRows, skippedOffsets, retainedFromDay, next);
+  Checkpoint with(ChangeOrder nextOrder, Warnings nextWarnings) {
+    return new Checkpoint(
+        offsets,
+        errorRows,
+        inexactRows,
+        skippedOffsets,
+        retainedFromDay,
+        nextOrder,
+        convertedColumn,
+        nextWarnings);
+  }
+
+  /// Whether a file's rows have their values in the columns that replace others.
+  boolean isConverted(LiveFile file, ReplacedColumns replaced) {
+    return Math.max(convertedColumn, TableFileNames.convertedColumn(file.data().location()))
+        >= replaced.lastAdded();
+  }
+
+  Checkpoint converted(int column) {
+    return new Checkpoint(
+        offsets, errorRows, inexactRows, skippedOffsets, retainedFromDay, order, column, warnings);
   }
 
   Checkpoint retainedFrom(long day) {
     return new Checkpoint(
-        offsets, errorRows, inexactRows, skippedOffsets, Math.max(retainedFromDay, day), order);
+        offsets,
+        errorRows,
+        inexactRows,
+        skippedOffsets,
+        Math.max(retainedFromDay, day),
+        order,
+        convertedColumn,
+        warnings);
   }
 }

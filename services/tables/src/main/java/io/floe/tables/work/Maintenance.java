@@ -2,20 +2,14 @@ package io.floe.tables.work;
 
 import io.floe.model.metadata.TableConfigs;
 import io.floe.tables.files.LiveFile;
-import io.floe.tables.files.ParquetFiles;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DataOperations;
 import org.apache.iceberg.DeleteFiles;
-import org.apache.iceberg.RewriteFiles;
-import org.apache.iceberg.Schema;
 import org.apache.iceberg.Snapshot;
-import org.apache.iceberg.StructLike;
-import org.apache.iceberg.io.DataWriter;
 
 /// The commits that add no record: retention, merges, and the expiry of an idle table's snapshots.
 record Maintenance(TableVersion table) {
@@ -55,25 +49,8 @@ record Maintenance(TableVersion table) {
     if (groups.isEmpty()) {
       return false;
     }
-    Schema schema = table.base.schema();
-    RewriteFiles rewrite =
-        table
-            .updates()
-            .newRewrite()
-            .validateFromSnapshot(table.base.currentSnapshot().snapshotId());
-    for (List<LiveFile> group : groups) {
-      DataWriter<StructLike> writer = table.parquet.create(schema, group.getFirst().day());
-      for (LiveFile file : group) {
-        table.parquet.scanLive(file, schema, writer::write);
-        rewrite.deleteFile(file.data());
-        file.deletes().forEach(rewrite::deleteFile);
-      }
-      DataFile merged = ParquetFiles.finish(writer);
-      if (merged.recordCount() > 0) {
-        rewrite.addFile(merged);
-      }
-    }
-    table.commit(rewrite, table.checkpoint);
+    Rewrite rewrite = new Rewrite(table, groups);
+    table.commit(rewrite.update, table.checkpoint.plusInexactRows(rewrite.inexactRows));
     return true;
   }
 

@@ -41,7 +41,7 @@ final class MergePlan {
     List<List<LiveFile>> candidates = new ArrayList<>();
     Map<Kin, List<LiveFile>> small = new LinkedHashMap<>();
     for (LiveFile file : files) {
-      if (file.hasForeignDeletes() || file.data().format() != FileFormat.PARQUET) {
+      if (!isReadable(file)) {
         continue;
       }
       Optional<Integer> day = Optional.ofNullable(file.day());
@@ -65,6 +65,18 @@ final class MergePlan {
           }
         });
     return first(candidates, group -> group, limits);
+  }
+
+  /// The first files that can be rewritten, each in a group of its own.
+  static List<List<LiveFile>> singly(List<LiveFile> files, TableContext.Limits limits) {
+    return first(
+        files.stream().filter(MergePlan::isReadable).map(List::of).toList(),
+        group -> group,
+        limits);
+  }
+
+  private static boolean isReadable(LiveFile file) {
+    return !file.hasForeignDeletes() && file.data().format() == FileFormat.PARQUET;
   }
 
   /// As many as fit the limits, and at least one.

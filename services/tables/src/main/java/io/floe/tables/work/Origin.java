@@ -21,6 +21,28 @@ record Origin(int partition, long offset, long millis, long eventMicros) {
     return new Origin(partition, offset, millis(micros), 0);
   }
 
+  /// Errors: `NumberFormatException` unless the text is a result of [#format].
+  static Origin parse(String text) {
+    String[] parts = text.split(":", -1);
+    if (parts.length != 4) {
+      throw new NumberFormatException(text);
+    }
+    return new Origin(
+        Integer.parseInt(parts[0]),
+        Long.parseLong(parts[1]),
+        Long.parseLong(parts[2]),
+        Long.parseLong(parts[3]));
+  }
+
+  String format() {
+    return partition + ":" + offset + ":" + millis + ":" + eventMicros;
+  }
+
+  /// The earliest change that supersedes this one.
+  Origin next() {
+    return new Origin(partition, offset + 1, millis, eventMicros);
+  }
+
   private static long millis(@Nullable Long micros) {
     return micros == null ? -1 : micros / 1_000;
   }

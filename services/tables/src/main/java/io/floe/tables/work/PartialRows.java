@@ -1,8 +1,10 @@
 package io.floe.tables.work;
 
 import io.floe.tables.rows.Columns;
+import io.floe.tables.rows.ReplacedColumns;
 import io.floe.tables.rows.Row;
 import io.floe.tables.rows.RowKey;
+import io.floe.tables.rows.TableColumns;
 import io.floe.tables.rows.UnchangedValues;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -78,7 +80,10 @@ final class PartialRows {
   }
 
   /// Completes the rows that are still needed. One whose value is unknown names it in `_error`.
-  void complete(TableVersion table, Schema schema, Predicate<Origin> isNeeded, Consumer<Row> out) {
+  void complete(
+      TableVersion table, TableColumns columns, Predicate<Origin> isNeeded, Consumer<Row> out) {
+    Schema schema = columns.schema();
+    ReplacedColumns replaced = columns.replaced();
     versions.values().forEach(PartialRows::sort);
     Map<DataFile, Map<Integer, List<Unfinished>>> waiting = new LinkedHashMap<>();
     for (Partial partial : partials) {
@@ -90,7 +95,7 @@ final class PartialRows {
                 partial.row().hasMisfit());
         Filed source = trace(partial, row, schema);
         if (source == null) {
-          out.accept(finish(row, null, schema));
+          out.accept(finish(row, null, schema, replaced));
         } else {
           waiting
               .computeIfAbsent(source.file(), _ -> new HashMap<>())
@@ -106,7 +111,7 @@ final class PartialRows {
                 schema,
                 (source, position) ->
                     rows.getOrDefault(position, List.of())
-                        .forEach(row -> out.accept(finish(row, source, schema)))));
+                        .forEach(row -> out.accept(finish(row, source, schema, replaced)))));
   }
 
   private static void sort(List<Version> ofKey) {
@@ -163,14 +168,19 @@ final class PartialRows {
         : one.millis() <= other.millis();
   }
 
-  private static Row finish(Unfinished row, @Nullable StructLike source, Schema schema) {
+  private static Row finish(
+      Unfinished row, @Nullable StructLike source, Schema schema, ReplacedColumns replaced) {
+    if (source != null) {
+      replaced.fill(source);
+    }
     row.missing().removeIf(name -> UnchangedValues.copy(name, source, row.row(), schema));
+    replaced.fill(row.row());
     if (row.missing().isEmpty()) {
       return new Row(Row.Kind.VALUE, row.row(), 0, row.hasMisfit());
     }
     row.row()
         .set(
-            UnchangedValues.position(Columns.ERROR, schema),
+            Columns.position(Columns.ERROR, schema),
             "Debezium left out the unchanged value of "
                 + String.join(", ", row.missing())
                 + ", and the table has no earlier row with it; snapshot the source table again, or set REPLICA IDENTITY FULL on it");

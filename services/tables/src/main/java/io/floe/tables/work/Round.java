@@ -6,6 +6,7 @@ import io.floe.model.batch.RecordCursor;
 import io.floe.tables.host.CommittedRecords;
 import io.floe.tables.host.TableFailures;
 import io.floe.tables.host.TableHost;
+import io.floe.tables.rows.RowConverter;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -25,6 +26,13 @@ final class Round {
 
   private record Turn(int partition, long millis, long number) {}
 
+  /// A record that changes the source table's columns, and must be read before later ones.
+  private record Barrier(int partition, long offset, long millis) {
+    boolean holds(int other, RecordCursor record) {
+      return record.timestamp() > millis && (other != partition || record.offset() > offset);
+    }
+  }
+
   private final TableVersion table;
   private final List<Long> ends;
   private final long[] offsets;
@@ -33,18 +41,29 @@ final class Round {
   private final long[] reachedMillis;
 
   private final RowSink sink;
+  private final @Nullable Barrier barrier;
   private long leftBytes;
   private int nextPartition;
 
   /// The offset at which the current turn has ended because older records must come first, or -1.
   private long waitsAt;
 
-  private @Nullable TableException obstacle;
+  /// Whether the barrier has ended the current turn.
+  private boolean isHeld;
 
-  /// @param firstPartition where the last round ended
-  Round(TableVersion table, List<Long> ends, long budgetBytes, int firstPartition) {
+  private @Nullable TableException obstacle;
+  private RowConverter.@Nullable Restructuring restructuring;
+  private @Nullable Barrier overtaken;
+
+  private Round(
+      TableVersion table,
+      List<Long> ends,
+      long budgetBytes,
+      int firstPartition,
+      @Nullable Barrier barrier) {
     this.table = table;
     this.ends = ends;
+    this.barrier = barrier;
     offsets = table.checkpoint.offsets(ends.size());
     reachedMillis = new long[ends.size()];
     Arrays.fill(reachedMillis, Long.MIN_VALUE);
@@ -53,19 +72,44 @@ final class Round {
     nextPartition = firstPartition;
   }
 
+  /// Reads the records. A turn takes many, and can pass a short-lived version of the source table
+  /// that only another partition shows. The round then starts again, and ends at that version.
+  ///
+  /// @param firstPartition where the last round ended
+  static Round read(TableVersion table, List<Long> ends, long budgetBytes, int firstPartition) {
+    Barrier barrier = null;
+    while (true) {
+      Round round = new Round(table, ends, budgetBytes, firstPartition, barrier);
+      round.read();
+      barrier = round.overtaken;
+      if (barrier == null) {
+        return round;
+      }
+    }
+  }
+
   /// Returns whether it has committed.
-  boolean run() {
-    read();
-    if (table.base.currentSnapshot() != null
-        && Arrays.equals(offsets, table.checkpoint.offsets(0))) {
+  boolean commit() {
+    if (table.base.currentSnapshot() != null && !hasProgressed()) {
       return false;
     }
     SnapshotUpdate<?> update = sink.finish();
     Checkpoint next =
         table.checkpoint.advanced(offsets, sink.errorRows, 0).plusInexactRows(sink.misfitRows);
-    table.commit(
-        update, sink instanceof UpsertSink keyed ? next.with(keyed.order(unreadMillis())) : next);
+    if (restructuring != null) {
+      sink.converter.accept(restructuring);
+      table.evolve(sink.converter.columns());
+    }
+    if (sink instanceof UpsertSink keyed) {
+      long unreadMillis = unreadMillis();
+      next = next.with(keyed.order(unreadMillis), keyed.differences.remaining(unreadMillis));
+    }
+    table.commit(update, next);
     return true;
+  }
+
+  private boolean hasProgressed() {
+    return restructuring != null || !Arrays.equals(offsets, table.checkpoint.offsets(0));
   }
 
   /// The timestamp from which on records are unread. A single partition needs no such order.
@@ -132,12 +176,13 @@ final class Round {
   /// Makes one read, and returns whether the partition needs another turn.
   private boolean takeTurn(CommittedRecords records, int partition, @Nullable Turn next) {
     waitsAt = -1;
+    isHeld = false;
     CommittedRecords.Reached reached =
         records.read(
             new PartitionId(table.record.topic(), partition),
             offsets[partition],
             ends.get(partition),
-            record -> take(partition, record));
+            record -> take(partition, record, next));
     offsets[partition] = waitsAt < 0 ? reached.nextOffset() : waitsAt;
     nextPartition = partition + 1;
     if (reached.obstacle() != null) {
@@ -147,20 +192,50 @@ final class Round {
     // A record that waits only for unreadable partitions is left to a later round.
     return waitsAt < 0
         ? offsets[partition] < ends.get(partition)
-        : next != null && next.millis() < reachedMillis[partition];
+        : next != null && next.millis() < reachedMillis[partition] && !isHeld;
   }
 
-  private boolean take(int partition, RecordCursor record) {
+  private boolean take(int partition, RecordCursor record, @Nullable Turn next) {
     reachedMillis[partition] = record.timestamp();
-    if (sink instanceof UpsertSink keyed
-        && keyed.dependsOnOtherKey(partition, record)
-        && unreadMillis() < record.timestamp()) {
+    isHeld = barrier != null && barrier.holds(partition, record);
+    if (isHeld
+        || (sink instanceof UpsertSink keyed
+            && keyed.dependsOnOtherKey(partition, record)
+            && unreadMillis() < record.timestamp())) {
       waitsAt = record.offset();
       return false;
     }
-    sink.add(partition, record);
+    if (!sink.add(partition, record, change -> accepts(change, partition, record, next))) {
+      waitsAt = record.offset();
+      return false;
+    }
     leftBytes -= record.recordSize();
     return !isFull();
+  }
+
+  /// A source table's changes are inferred from the order of its events, so the older records of
+  /// other partitions come first. A restructuring ends the round before its record: a small table
+  /// is then converted before it gets that row, and no row waits in memory under an old name.
+  private boolean accepts(
+      RowConverter.Change change, int partition, RecordCursor record, @Nullable Turn next) {
+    if (change instanceof RowConverter.Overtaken) {
+      if (barrier == null || record.timestamp() < barrier.millis()) {
+        overtaken = new Barrier(partition, record.offset(), record.timestamp());
+      }
+      return overtaken == null;
+    }
+    if (sink instanceof UpsertSink && next != null && next.millis() < record.timestamp()) {
+      return false;
+    }
+    if (!(change instanceof RowConverter.Restructuring needed)) {
+      return true;
+    }
+    restructuring = needed;
+    if (sink instanceof UpsertSink keyed) {
+      keyed.differences.warn(
+          new Origin(partition, record.offset(), record.timestamp(), 0), needed.warnings());
+    }
+    return false;
   }
 
   private void note(int partition, TableHost.Read read) {
@@ -179,9 +254,13 @@ final class Round {
         .formatted(offset, lost.nextOffset() - 1, partition, lost.reason());
   }
 
-  /// Whether a limit has ended the round.
-  boolean isFull() {
-    return leftBytes <= 0 || sink.isFull();
+  private boolean isFull() {
+    return restructuring != null || overtaken != null || leftBytes <= 0 || sink.isFull();
+  }
+
+  /// Whether the round has ended before records that the next one can read.
+  boolean hasBacklog() {
+    return isFull() || (barrier != null && hasProgressed());
   }
 
   int nextPartition() {

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.SnapshotUpdate;
@@ -30,6 +31,7 @@ abstract sealed class RowSink permits AppendSink, UpsertSink {
 
   long errorRows;
   long misfitRows;
+  private final int convertedColumn;
   private Schema schema;
   private long uncheckedBytes;
 
@@ -37,9 +39,11 @@ abstract sealed class RowSink permits AppendSink, UpsertSink {
     this.table = table;
     converter = table.context.converter(table.record, table.base);
     schema = converter.schema();
+    convertedColumn = converter.columns().replaced().lastAdded();
   }
 
-  abstract void add(int partition, RecordCursor record);
+  /// Returns false if the record needs a change of the columns that is not accepted.
+  abstract boolean add(int partition, RecordCursor record, Predicate<RowConverter.Change> accepts);
 
   /// Uploads everything, and returns the update that adds it.
   abstract SnapshotUpdate<?> finish();
@@ -51,8 +55,8 @@ abstract sealed class RowSink permits AppendSink, UpsertSink {
 
   /// Converts a record, and ends the files that cannot take its row.
   @SuppressWarnings("ReferenceEquality") // The converter keeps the instance until it changes.
-  final Row convert(int partition, RecordCursor record) {
-    Row row = converter.convert(partition, record);
+  final Row convert(int partition, RecordCursor record, Predicate<RowConverter.Change> accepts) {
+    Row row = converter.convert(partition, record, accepts);
     if (converter.schema() != schema) {
       schema = converter.schema();
       closeFiles();
@@ -73,7 +77,7 @@ abstract sealed class RowSink permits AppendSink, UpsertSink {
   }
 
   final void write(Optional<Integer> day, Row row) {
-    open.computeIfAbsent(day, _ -> table.parquet.create(schema, day.orElse(null)))
+    open.computeIfAbsent(day, _ -> table.parquet.create(schema, day.orElse(null), convertedColumn))
         .write(row.values());
     errorRows += row.kind() == Row.Kind.ERROR ? 1 : 0;
     misfitRows += row.hasMisfit() ? 1 : 0;

@@ -7,18 +7,22 @@ import io.floe.model.table.TableChange;
 import io.floe.model.table.TableRecord;
 import io.floe.schemas.SchemaCache;
 import io.floe.tables.catalog.Catalogs;
+import io.floe.tables.catalog.TableLayout;
 import io.floe.tables.host.TableFailures;
 import io.floe.tables.host.TableHost;
 import io.floe.tables.host.Warehouse;
 import io.floe.tables.rows.KeyReader;
 import io.floe.tables.rows.RowConverter;
 import io.floe.tables.rows.SchemaSource;
+import io.floe.tables.rows.TableColumns;
 import org.apache.iceberg.TableMetadata;
 import org.jspecify.annotations.Nullable;
 
 /// What the tables of one node share.
 public record TableContext(
     TableHost host, Warehouse warehouse, Catalogs catalogs, SchemaCache schemas, Limits limits) {
+  static final String COLUMN_HISTORY = "floe.columns";
+
   /// Bounds on one commit, which tests lower.
   ///
   /// @param roundBytes of uncompressed records
@@ -71,12 +75,17 @@ public record TableContext(
 
   RowConverter converter(TableRecord table, TableMetadata metadata) {
     return new RowConverter(
-        table.mode(),
-        TableConfigs.subjects(topic(table)),
-        registry(),
-        schemas,
-        metadata.schema(),
-        metadata.lastColumnId());
+        table.mode(), TableConfigs.subjects(topic(table)), registry(), schemas, columns(metadata));
+  }
+
+  /// Errors: `TableException` if their history was changed.
+  static TableColumns columns(TableMetadata metadata) {
+    try {
+      return TableColumns.of(
+          metadata.schema(), metadata.lastColumnId(), metadata.property(COLUMN_HISTORY, ""));
+    } catch (IllegalArgumentException _) {
+      throw TableLayout.changed("its floe.* properties were changed");
+    }
   }
 
   KeyReader keys(TableRecord table) {

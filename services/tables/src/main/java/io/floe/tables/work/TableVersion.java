@@ -8,12 +8,15 @@ import io.floe.tables.catalog.TableLayout;
 import io.floe.tables.files.LiveFile;
 import io.floe.tables.files.ParquetFiles;
 import io.floe.tables.files.WarehouseIo;
+import io.floe.tables.rows.ReplacedColumns;
+import io.floe.tables.rows.TableColumns;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.apache.iceberg.BaseTable;
-import org.apache.iceberg.Schema;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.SnapshotSummary;
 import org.apache.iceberg.SnapshotUpdate;
@@ -80,9 +83,18 @@ final class TableVersion implements AutoCloseable {
     return new BaseTable(operations, record.name(), _ -> {});
   }
 
-  void evolve(Schema schema, int lastColumnId) {
-    if (!schema.sameSchema(base.schema())) {
-      operations.update(next -> next.setCurrentSchema(schema, lastColumnId));
+  /// As they were loaded.
+  TableColumns columns() {
+    return TableContext.columns(base);
+  }
+
+  void evolve(TableColumns columns) {
+    if (!columns.schema().sameSchema(operations.current().schema())) {
+      operations.update(next -> next.setCurrentSchema(columns.schema(), columns.lastColumnId()));
+    }
+    String history = columns.historyText();
+    if (!history.equals(operations.current().property(TableContext.COLUMN_HISTORY, ""))) {
+      operations.update(next -> next.setProperties(Map.of(TableContext.COLUMN_HISTORY, history)));
     }
   }
 
@@ -137,7 +149,26 @@ final class TableVersion implements AutoCloseable {
             total.applyAsLong(SnapshotSummary.TOTAL_FILE_SIZE_PROP),
             metadata.schema().columns().stream()
                 .map(column -> new TableStatus.Column(column.name(), describe(column.type())))
-                .toList()));
+                .toList(),
+            warnings(reached, TableContext.columns(metadata).replaced())));
+  }
+
+  private List<String> warnings(Checkpoint reached, ReplacedColumns replaced) {
+    List<String> warnings = new ArrayList<>(reached.warnings().texts());
+    if (reached.convertedColumn() < replaced.lastAdded()) {
+      List<String> names = replaced.waitingNames();
+      warnings.add(
+          "a column has changed its type, and lacks values until the table's files are converted%s; if this lasts, compact the files that have another engine's deletes"
+              .formatted(names.isEmpty() ? "" : ": " + String.join(", ", names)));
+    }
+    // An append table often has records of several types, whose fields only share a name.
+    List<String> split = record.mode().isKeyed() ? replaced.splitNames() : List.of();
+    if (!split.isEmpty()) {
+      warnings.add(
+          "a field has values of several types, and queries must also read %s; to get one column, write its rows again with one type into a new topic"
+              .formatted(String.join(", ", split)));
+    }
+    return warnings;
   }
 
   private static String describe(org.apache.iceberg.types.Type type) {

@@ -24,6 +24,7 @@ public final class TableWorker {
   private final String name;
   private long roundBytes;
   private int nextPartition;
+  private boolean hasConverted;
   private volatile List<Long> ends = List.of();
   private volatile @Nullable Committed committed;
 
@@ -95,12 +96,20 @@ public final class TableWorker {
                 table.checkpoint.offsets()));
         return new Outcome(true, true, null);
       }
-      Round round = new Round(table, ends, roundBytes, nextPartition);
-      boolean hasCommitted = round.run();
+      ColumnConversion conversion = new ColumnConversion(table);
+      // The two take turns, so that converting a large table does not hold its topic.
+      boolean isConverting = hasConverted && conversion.isPending();
+      hasConverted = !hasConverted && conversion.run();
+      if (hasConverted) {
+        committed = table.committed();
+        return new Outcome(true, true, null);
+      }
+      Round round = Round.read(table, ends, roundBytes, nextPartition);
+      boolean hasCommitted = round.commit();
       committed = table.committed();
       nextPartition = round.nextPartition();
       roundBytes = Math.min(2 * roundBytes, context.limits().roundBytes());
-      return new Outcome(hasCommitted, round.isFull(), round.obstacle());
+      return new Outcome(hasCommitted, round.hasBacklog() || isConverting, round.obstacle());
     } finally {
       if (table.io.hasSpoolFailed()) {
         roundBytes = SMALL_ROUND_BYTES;

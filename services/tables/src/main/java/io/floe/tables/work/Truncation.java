@@ -26,7 +26,7 @@ final class Truncation {
   Truncation(TableVersion table, Origin event) {
     this.table = table;
     this.event = event;
-    converter = table.context.converter(table.record, table.base);
+    converter = table.context.converter(table.record, table.base).replaying();
     records = new CommittedRecords(table.context.host());
     ends = table.checkpoint.offsets(0);
   }

@@ -6,6 +6,7 @@ import io.floe.tables.files.LiveFile;
 import io.floe.tables.rows.Columns;
 import io.floe.tables.rows.KeyReader;
 import io.floe.tables.rows.Row;
+import io.floe.tables.rows.RowConverter;
 import io.floe.tables.rows.RowKey;
 import io.floe.tables.rows.UnchangedValues;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.RowDelta;
@@ -35,6 +37,8 @@ final class UpsertSink extends RowSink {
   /// @param number that of its row within this round, [#DELETION] or [#PARTIAL]
   private record Change(Origin origin, int number) {}
 
+  final SourceDifferences differences;
+
   private final KeyReader keys;
   private final int timestampColumn;
   private final Map<RowKey, Change> latest = new HashMap<>();
@@ -50,20 +54,30 @@ final class UpsertSink extends RowSink {
 
   UpsertSink(TableVersion table) {
     super(table);
+    differences = new SourceDifferences(table.checkpoint.warnings(), converter);
     keys = table.context.keys(table.record);
-    timestampColumn = UnchangedValues.position(Columns.TIMESTAMP, table.base.schema());
+    timestampColumn = Columns.position(Columns.TIMESTAMP, table.base.schema());
     truncation = table.checkpoint.order().truncation();
   }
 
   @Override
-  void add(int partition, RecordCursor record) {
-    Row row = convert(partition, record);
+  boolean add(int partition, RecordCursor record, Predicate<RowConverter.Change> accepts) {
+    Row row = convert(partition, record, accepts);
+    if (row.kind() == Row.Kind.DEFERRED) {
+      return false;
+    }
     Origin origin = Origin.of(partition, record, row, timestampColumn);
     if (row.kind() == Row.Kind.TRUNCATE) {
       truncation = origin.orLater(truncation);
-      return;
+      return true;
     }
     RowKey key = keys.of(record);
+    differences.add(origin, row, key);
+    RowKey laterKey = row.kind() == Row.Kind.DELETE ? keys.laterKey(record) : null;
+    Change update = laterKey == null ? null : latest.get(key);
+    if (laterKey != null && update != null && update.number() != DELETION) {
+      differences.rekeyedAfterUpdate(laterKey, update.origin());
+    }
     Set<String> unchanged =
         row.kind() == Row.Kind.VALUE && table.record.mode() == TableMode.DEBEZIUM
             ? UnchangedValues.in(row.values(), converter.schema())
@@ -82,18 +96,22 @@ final class UpsertSink extends RowSink {
     } else if (put(key, new Change(origin, number))) {
       keyBytes += key.sizeBytes();
     }
+    return true;
   }
 
   /// Whether the record takes values from the row of another key, which may be in any partition.
   boolean dependsOnOtherKey(int partition, RecordCursor record) {
-    return table.record.mode() == TableMode.DEBEZIUM
-        && keys.formerKey(record) != null
-        && !UnchangedValues.in(convert(partition, record).values(), converter.schema()).isEmpty();
+    if (table.record.mode() != TableMode.DEBEZIUM || keys.formerKey(record) == null) {
+      return false;
+    }
+    Row row = convert(partition, record, _ -> false);
+    return row.kind() == Row.Kind.DEFERRED
+        || !UnchangedValues.in(row.values(), converter.schema()).isEmpty();
   }
 
   /// Takes note of a record that an earlier round has converted, if it is a deletion.
   void recall(int partition, RecordCursor record) {
-    Row row = convert(partition, record);
+    Row row = convert(partition, record, _ -> false);
     RowKey key = row.kind() == Row.Kind.DELETE ? keys.of(record) : null;
     if (key != null
         && recalledBytes < RowKey.HELD_BYTES_MAX
@@ -145,7 +163,7 @@ final class UpsertSink extends RowSink {
   @Override
   SnapshotUpdate<?> finish() {
     closeFiles();
-    table.evolve(converter.schema(), converter.lastColumnId());
+    table.evolve(converter.columns());
     RowDelta delta = table.updates().newRowDelta();
     if (table.base.currentSnapshot() != null) {
       delta.validateFromSnapshot(table.base.currentSnapshot().snapshotId());
@@ -159,14 +177,25 @@ final class UpsertSink extends RowSink {
       boolean isApplied = last.equals(table.checkpoint.order().truncation());
       fresh = isApplied ? null : new Truncation(table, last);
     }
-    if (!latest.isEmpty() || fresh != null) {
+    if (!latest.isEmpty() || fresh != null || differences.hasWarnings()) {
       for (LiveFile file : table.files()) {
         new StoredFile(file, fresh).deleteOlderRows(delta);
       }
     }
+    if (differences.hasWarnings()) {
+      Stream.concat(latest.values().stream(), keyless.stream())
+          .filter(this::isLive)
+          .forEach(change -> differences.live(change.origin()));
+    }
     completePartialRows();
     addWritten(delta);
     return delta;
+  }
+
+  private boolean isLive(Change change) {
+    return change.number() >= 0
+        ? !superseded.get(change.number())
+        : livePartials.contains(change.origin());
   }
 
   private void completePartialRows() {
@@ -187,7 +216,7 @@ final class UpsertSink extends RowSink {
                 }
               });
     }
-    partials.complete(table, converter.schema(), livePartials::contains, this::writeCompleted);
+    partials.complete(table, converter.columns(), livePartials::contains, this::writeCompleted);
     closeFiles();
   }
 
@@ -264,9 +293,13 @@ final class UpsertSink extends RowSink {
         change = latest.get(key);
         partials.offer(key, origin, file.data(), position);
       }
-      if ((change == null && fresh == null) || wasDeleted(position)) {
-        return;
+      if ((change != null || fresh != null) && !wasDeleted(position)) {
+        supersede(change, origin, position);
       }
+      differences.stored(key, origin, () -> !deleted.get(position) && !wasDeleted(position));
+    }
+
+    private void supersede(@Nullable Change change, Origin origin, int position) {
       if ((change != null && change.origin().supersedes(origin))
           || (fresh != null && fresh.removes(origin))) {
         deleted.set(position);

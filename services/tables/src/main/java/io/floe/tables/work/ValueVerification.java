@@ -8,8 +8,8 @@ import io.floe.tables.host.CommittedRecords;
 import io.floe.tables.host.TableFailures;
 import io.floe.tables.host.TableHost;
 import io.floe.tables.rows.Columns;
+import io.floe.tables.rows.ReplacedColumns;
 import io.floe.tables.rows.RowComparison;
-import io.floe.tables.rows.UnchangedValues;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -70,12 +70,14 @@ final class ValueVerification {
   /// Returns the first differences among the rows at these offsets.
   List<String> run(List<LiveFile> files, Offsets offsets) {
     Schema schema = table.base.schema();
-    int partitionAt = UnchangedValues.position(Columns.PARTITION, schema);
-    int offsetAt = UnchangedValues.position(Columns.OFFSET, schema);
+    int partitionAt = Columns.position(Columns.PARTITION, schema);
+    int offsetAt = Columns.position(Columns.OFFSET, schema);
+    ReplacedColumns replaced = table.columns().replaced();
     // A name begins with its commit's number, so neighbours have rows of nearby offsets.
     List<LiveFile> ordered = new ArrayList<>(files);
     ordered.sort(Comparator.comparing(file -> file.data().location()));
     for (int i = 0; i < ordered.size() && !hasEnough(); i++) {
+      boolean isConverted = table.checkpoint.isConverted(ordered.get(i), replaced);
       table.parquet.scanLive(
           ordered.get(i),
           schema,
@@ -83,6 +85,9 @@ final class ValueVerification {
             int partition = row.get(partitionAt, Integer.class);
             long offset = row.get(offsetAt, Long.class);
             if (!hasEnough() && offsets.contains(partition, offset)) {
+              if (!isConverted) {
+                replaced.fill(row);
+              }
               hold(partition, new Held(offset, row));
             }
           });

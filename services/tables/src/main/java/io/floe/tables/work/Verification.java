@@ -62,7 +62,7 @@ public final class Verification {
     this.table = table;
     this.onRecords = onRecords;
     topic = table.context.topic(table.record);
-    converter = table.context.converter(table.record, table.base);
+    converter = table.context.converter(table.record, table.base).replaying();
     keys = table.context.keys(table.record);
     truncation = table.checkpoint.order().truncation();
     timestampColumn =

@@ -159,7 +159,8 @@ final class EvolutionTest {
   private void addInBothOrders(List<byte[]> records, List<String> rows) {
     records.forEach(table::add);
     table.nextRound(
-        new Schema(table.converter.schema().columns().reversed()), table.converter.lastColumnId());
+        new Schema(table.converter.schema().columns().reversed()),
+        table.converter.columns().lastColumnId());
     Schema before = table.converter.schema();
     records.reversed().forEach(table::add);
     assertThat(table.converter.schema()).isSameAs(before);
@@ -181,7 +182,7 @@ final class EvolutionTest {
     assertThat(table.rows()).containsExactly("(a=1 b=2 s__d53279=(x=3))");
     assertThat(table.converter.schema().findField("a").doc()).isEqualTo("a comment");
     assertThat(table.converter.schema().findField("b").fieldId()).isEqualTo(51);
-    assertThat(table.converter.lastColumnId()).isEqualTo(53);
+    assertThat(table.converter.columns().lastColumnId()).isEqualTo(53);
   }
 
   @Test

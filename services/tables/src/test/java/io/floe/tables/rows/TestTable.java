@@ -75,18 +75,19 @@ final class TestTable implements SchemaSource {
   }
 
   void nextRound(Schema schema, int lastColumnId) {
+    String history = converter == null ? "" : converter.columns().historyText();
     converter =
         new RowConverter(
             mode,
             List.of(SUBJECT),
             this,
             cache,
-            SchemaParser.fromJson(SchemaParser.toJson(schema)),
-            lastColumnId);
+            TableColumns.of(
+                SchemaParser.fromJson(SchemaParser.toJson(schema)), lastColumnId, history));
   }
 
   void nextRound() {
-    nextRound(converter.schema(), converter.lastColumnId());
+    nextRound(converter.schema(), converter.columns().lastColumnId());
   }
 
   int register(String subject, SchemaFormat format, String text) {

@@ -73,7 +73,7 @@ final class ValueVerificationTest {
   private void change(long offset, Consumer<Record> change) {
     TableVersion table = topic.load();
     OverwriteFiles overwrite = table.updates().newOverwrite();
-    var writer = table.parquet.create(table.base.schema(), 0);
+    var writer = table.parquet.create(table.base.schema(), 0, 0);
     for (LiveFile file : table.files()) {
       overwrite.deleteFile(file.data());
       table.parquet.scanLive(
