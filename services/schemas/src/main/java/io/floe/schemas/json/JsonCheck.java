@@ -7,7 +7,7 @@ import io.floe.schemas.format.InvalidValue;
 import io.floe.schemas.format.JsonText;
 import io.floe.schemas.format.PayloadCheck;
 import io.floe.schemas.format.Progress;
-import io.floe.schemas.shape.ConnectShapes;
+import io.floe.schemas.shape.ConnectEnvelope;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
@@ -33,43 +33,34 @@ public final class JsonCheck implements PayloadCheck {
 
   @Override
   public void check(byte[] payload, Progress progress) {
-    validate(parse(payload, progress));
+    validate(parse(text(payload), progress));
   }
 
   /// As [#check], for a value that names no schema. A table would read Connect's envelope by the
   /// schema in it, which nobody has registered, so the envelope is refused.
   public void checkPlain(byte[] payload, Progress progress) {
-    JsonNode value = parse(payload, progress);
-    if (isEnvelope(value)) {
+    String text = text(payload);
+    JsonNode value = parse(text, progress);
+    ConnectEnvelope envelope = ConnectEnvelope.split(text);
+    if (envelope != null && envelope.shape() != null) {
       throw new InvalidValue(
           "it brings its own schema in Connect's envelope: set schemas.enable=false on the converter");
     }
     validate(value);
   }
 
-  private static boolean isEnvelope(JsonNode value) {
-    if (value.size() != 2 || !value.has("schema") || !value.has("payload")) {
-      return false;
+  private static String text(byte[] payload) {
+    if (payload.length > BYTES_MAX) {
+      throw new InvalidValue("it has more than " + BYTES_MAX + " bytes of JSON");
     }
-    try {
-      if (!value.path("schema").isNull()) {
-        ConnectShapes.of(value.path("schema"));
-      }
-      return true;
-    } catch (InvalidValue _) {
-      return false;
-    }
+    return JsonText.utf8(payload);
   }
 
-  private JsonNode parse(byte[] payload, Progress progress) {
+  private JsonNode parse(String text, Progress progress) {
     if (!progress.equals(current)) {
       current = progress;
       budget = new Budget(Long.MAX_VALUE, progress);
     }
-    if (payload.length > BYTES_MAX) {
-      throw new InvalidValue("it has more than " + BYTES_MAX + " bytes of JSON");
-    }
-    String text = JsonText.utf8(payload);
     JsonText.requireAtMost(VALUES_MAX, text);
     return JsonText.parseValue(text, nodes);
   }

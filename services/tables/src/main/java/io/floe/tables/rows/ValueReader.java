@@ -1,6 +1,5 @@
 package io.floe.tables.rows;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.floe.model.batch.RecordCursor;
 import io.floe.model.schema.SchemaFormat;
 import io.floe.model.schema.SchemaRefusal;
@@ -19,7 +18,7 @@ import io.floe.schemas.format.Shape.Scalar;
 import io.floe.schemas.format.ShapeReader;
 import io.floe.schemas.format.Shaped;
 import io.floe.schemas.format.ValueBudget;
-import io.floe.schemas.shape.ConnectShapes;
+import io.floe.schemas.shape.ConnectEnvelope;
 import io.floe.schemas.shape.Conversions;
 import io.floe.schemas.shape.JsonTrees;
 import io.floe.schemas.shape.JsonValues;
@@ -27,6 +26,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -113,11 +113,8 @@ final class ValueReader {
   /// Reads a key that is JSON, with or without Connect's envelope.
   Shaped jsonKey(byte[] bytes, ValueBudget budget) {
     String text = Conversions.utf8(bytes, 0, bytes.length);
-    Envelope envelope = Envelope.split(text, lastEmbedded);
-    Shape shape = envelope == null ? PLAIN : embedded(envelope.schema());
-    return envelope == null || shape.equals(PLAIN)
-        ? new Shaped(Scalar.JSON, JsonTrees.parse(text, budget))
-        : new Shaped(shape, JsonValues.orNull(JsonTrees.parse(envelope.payload(), budget)));
+    Shaped payload = unwrap(text, budget);
+    return payload == null ? new Shaped(Scalar.JSON, JsonTrees.parse(text, budget)) : payload;
   }
 
   /// The id of the schema that the last read used, or 0.
@@ -153,13 +150,9 @@ final class ValueReader {
 
   private @Nullable Shaped json(byte[] bytes, ValueBudget budget) {
     String text = Conversions.utf8(bytes, 0, bytes.length);
-    Envelope envelope = Envelope.split(text, lastEmbedded);
-    if (envelope != null) {
-      Shape shape = embedded(envelope.schema());
-      if (!shape.equals(PLAIN)) {
-        JsonNode payload = JsonTrees.parse(envelope.payload(), budget);
-        return payload.isNull() ? null : new Shaped(shape, payload);
-      }
+    Shaped payload = unwrap(text, budget);
+    if (payload != null) {
+      return payload.value() == null ? null : payload;
     }
     wasBareJson = true;
     if (assumedJsonSchemaId != null) {
@@ -178,22 +171,22 @@ final class ValueReader {
     return new Shaped(PLAIN, text);
   }
 
-  private Shape embedded(String schema) {
-    lastEmbedded = schema;
-    Shape shape = embedded.get(schema);
-    if (shape == null) {
-      try {
-        shape =
-            schema.equals("null")
-                ? Scalar.JSON
-                : ConnectShapes.of(JsonTrees.parse(schema, new ValueBudget(schema.length())));
-      } catch (InvalidValue _) {
-        shape = PLAIN;
-      }
-      makeRoom(schema.length());
-      embedded.put(schema, shape);
+  /// The payload of Connect's envelope, or null if the text is no such envelope.
+  private @Nullable Shaped unwrap(String text, ValueBudget budget) {
+    ConnectEnvelope envelope = ConnectEnvelope.split(text, lastEmbedded);
+    if (envelope == null) {
+      return null;
     }
-    return shape;
+    lastEmbedded = envelope.schema();
+    Shape shape = embedded.get(lastEmbedded);
+    if (shape == null) {
+      shape = Objects.requireNonNullElse(envelope.shape(), PLAIN);
+      makeRoom(lastEmbedded.length());
+      embedded.put(lastEmbedded, shape);
+    }
+    return shape.equals(PLAIN)
+        ? null
+        : new Shaped(shape, JsonValues.orNull(JsonTrees.parse(envelope.payload(), budget)));
   }
 
   private Lookup latestJsonSchema(SchemaState state) {

@@ -1,18 +1,19 @@
-package io.floe.tables.rows;
+package io.floe.schemas.shape;
 
 import io.floe.schemas.format.InvalidValue;
-import io.floe.schemas.shape.JsonTrees;
+import io.floe.schemas.format.Shape;
+import io.floe.schemas.format.ValueBudget;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The two parts of what Connect's `JsonConverter` writes with `schemas.enable=true`, as JSON text.
-record Envelope(String schema, String payload) {
+public record ConnectEnvelope(String schema, String payload) {
   private static final String BEFORE_SCHEMA = "{\"schema\":";
   private static final String BEFORE_PAYLOAD = ",\"payload\":";
 
   /// Null unless the text is an object with exactly these properties. Errors: [InvalidValue].
-  static @Nullable Envelope split(String text) {
+  public static @Nullable ConnectEnvelope split(String text) {
     Map<String, String> parts = new HashMap<>();
     boolean hasNothingElse =
         JsonTrees.scan(
@@ -32,20 +33,20 @@ record Envelope(String schema, String payload) {
     String schema = parts.get("schema");
     String payload = parts.get("payload");
     return hasNothingElse && schema != null && payload != null
-        ? new Envelope(schema, payload)
+        ? new ConnectEnvelope(schema, payload)
         : null;
   }
 
   /// Like [#split], but does not parse the schema if it is the expected one. A schema is usually
   /// several times as long as its payload.
-  static @Nullable Envelope split(String text, String expected) {
+  public static @Nullable ConnectEnvelope split(String text, String expected) {
     int schemaEnd = BEFORE_SCHEMA.length() + expected.length();
     if (text.startsWith(BEFORE_SCHEMA)
         && text.startsWith(BEFORE_PAYLOAD, schemaEnd)
         && text.startsWith(expected, BEFORE_SCHEMA.length())
         && text.endsWith("}")) {
       try {
-        return new Envelope(
+        return new ConnectEnvelope(
             expected,
             JsonTrees.checked(
                 text.substring(schemaEnd + BEFORE_PAYLOAD.length(), text.length() - 1)));
@@ -54,5 +55,16 @@ record Envelope(String schema, String payload) {
       }
     }
     return split(text);
+  }
+
+  /// Null if the schema is not one of Connect, which makes the whole object ordinary JSON.
+  public @Nullable Shape shape() {
+    try {
+      return schema.equals("null")
+          ? Shape.Scalar.JSON
+          : ConnectShapes.of(JsonTrees.parse(schema, new ValueBudget(schema.length())));
+    } catch (InvalidValue _) {
+      return null;
+    }
   }
 }
