@@ -135,6 +135,12 @@ public sealed interface Shape {
           try {
             converted = conversion.apply(decoded);
           } catch (Misfit misfit) {
+            if (misfit.isRoundedTime()) {
+              if (budget.isCoarse()) {
+                return misfit.nearest();
+              }
+              throw misfit;
+            }
             throw new Misfit(misfit.reason(), new Shaped(this, value), misfit.nearest());
           } catch (InvalidValue e) {
             throw new Misfit(e.reason(), new Shaped(this, value));

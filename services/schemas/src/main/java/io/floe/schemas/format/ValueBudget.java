@@ -1,7 +1,8 @@
 package io.floe.schemas.format;
 
 /// Bounds the memory and time that one record takes. A few bytes can stand for 2^60 nulls, or
-/// repeat a long name from the schema.
+/// repeat a long name from the schema. Every decoder gets the budget, so it also says how exact the
+/// record's values must be.
 public final class ValueBudget {
   private static final int VALUES_MIN = 50_000;
   private static final int VALUES_MAX = 500_000;
@@ -13,6 +14,7 @@ public final class ValueBudget {
   private final long charsMax;
   private long values;
   private long chars;
+  private boolean isCoarse;
 
   public ValueBudget(int recordBytes) {
     valuesMax = Math.min(VALUES_MAX, VALUES_MIN + PER_BYTE * recordBytes);
@@ -40,6 +42,16 @@ public final class ValueBudget {
   public void requireNotExceeded() {
     countValues(0);
     var _ = counted("");
+  }
+
+  /// Makes times lose their nanoseconds and JSON's zeros their sign, without a [Misfit]. Release
+  /// 0.4.0 wrote its rows in this way.
+  public void coarsen() {
+    isCoarse = true;
+  }
+
+  public boolean isCoarse() {
+    return isCoarse;
   }
 
   public int charsLeft() {

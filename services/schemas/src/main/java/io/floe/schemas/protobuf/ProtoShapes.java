@@ -226,10 +226,9 @@ final class ProtoShapes implements ShapeReader {
               struct,
               Scalar.STRING,
               parts ->
-                  Conversions.timeText(
+                  Conversions.timeOfNanos(
                       LocalTime.of((int) parts[0], (int) parts[1], (int) parts[2], (int) parts[3])
-                              .toNanoOfDay()
-                          / 1_000));
+                          .toNanoOfDay()));
       default -> struct;
     };
   }

@@ -15,6 +15,7 @@ import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -51,11 +52,12 @@ public final class Conversions {
   private static final long NEGATIVE_INFINITY = -9_223_372_036_832_400_000L;
 
   /// RFC 3339, and what ISO 8601, `strftime`, SQL and Java's `ZonedDateTime` commonly write. The
-  /// groups are the year to the second, the fraction, and the offset's sign and three parts.
+  /// groups are the year to the second, the microseconds, any finer digits from the first that is
+  /// not 0, and the offset's sign and three parts.
   private static final Pattern TIMESTAMP_TEXT =
       Pattern.compile(
           "(\\d{4}|[+-]\\d{4,9})-(\\d\\d)-(\\d\\d)[Tt ](\\d\\d):(\\d\\d)"
-              + "(?::([0-5]\\d|60)(?:[.,](\\d{0,6}+)\\d*+)?)?"
+              + "(?::([0-5]\\d|60)(?:[.,](\\d{0,6}+)0*+(\\d++)?)?)?"
               + "(?: ?(?:[Zz]|UTC|([+-])([01]\\d|2[0-3])(?::?([0-5]\\d)(?::?([0-5]\\d))?)?)"
               + "(?:\\[[^\\]]++\\])?)?");
 
@@ -106,8 +108,16 @@ public final class Conversions {
               || number == Long.MIN_VALUE) {
             throw new DateTimeException("infinite");
           }
-          return finite(toMicros((Number) value, unit));
+          long micros = finite(toMicros(number, unit));
+          if (unit == TimeUnit.NANOSECONDS && number % 1_000 != 0) {
+            throw roundedTimestamp(type, Instant.EPOCH.plusNanos(number), micros);
+          }
+          return micros;
         });
+  }
+
+  private static Misfit roundedTimestamp(Scalar type, Instant exact, long micros) {
+    return Misfit.roundedTime(ShapeJson.timestamp(type, exact), micros);
   }
 
   /// The value of a [Scalar#DATE]. Errors: `DateTimeException`.
@@ -124,18 +134,38 @@ public final class Conversions {
   }
 
   private static Shape time(Shape base, TimeUnit unit) {
-    return base.as(Scalar.STRING, number -> timeText(toMicros((Number) number, unit)));
+    return base.as(
+        Scalar.STRING,
+        value -> {
+          long number = ((Number) value).longValue();
+          return unit == TimeUnit.NANOSECONDS
+              ? timeOfNanos(number)
+              : timeText(toMicros(number, unit));
+        });
   }
 
-  private static long toMicros(Number number, TimeUnit unit) {
+  private static long toMicros(long number, TimeUnit unit) {
     return unit == TimeUnit.NANOSECONDS
-        ? Math.floorDiv(number.longValue(), 1_000)
-        : Math.multiplyExact(number.longValue(), unit.toMicros(1));
+        ? Math.floorDiv(number, 1_000)
+        : Math.multiplyExact(number, unit.toMicros(1));
+  }
+
+  /// The [#timeText] of nanoseconds since midnight. Errors: [Misfit#roundedTime].
+  public static String timeOfNanos(long nanos) {
+    String roundedDown = timeText(Math.floorDiv(nanos, 1_000));
+    if (nanos % 1_000 != 0) {
+      throw Misfit.roundedTime(
+          (nanos < 0 ? "-" : "")
+              + timeText(Math.abs(nanos / 1_000))
+              + padded(Math.abs(nanos % 1_000), 3),
+          roundedDown);
+    }
+    return roundedDown;
   }
 
   /// A time of day as `09:30:00.000000`. It is text because Spark reads no table that has a column
   /// of Iceberg's `time`, and because databases allow times such as 24:00 and -838:59.
-  public static String timeText(long micros) {
+  private static String timeText(long micros) {
     long size = Math.absExact(micros);
     long seconds = size / 1_000_000;
     return (micros < 0 ? "-" : "")
@@ -164,9 +194,8 @@ public final class Conversions {
           base.as(
               Scalar.STRING,
               text ->
-                  timeText(
-                      LocalTime.parse((String) text, DateTimeFormatter.ISO_TIME).toNanoOfDay()
-                          / 1_000));
+                  timeOfNanos(
+                      LocalTime.parse((String) text, DateTimeFormatter.ISO_TIME).toNanoOfDay()));
       case "date-time", "io.debezium.time.ZonedTimestamp" ->
           base.as(Scalar.TIMESTAMP, Conversions::parseTimestamp);
       case "io.debezium.time.IsoTimestamp" ->
@@ -196,9 +225,15 @@ public final class Conversions {
       nanos *= 10;
     }
     int offset =
-        group(text, parts, 9) * 3_600 + group(text, parts, 10) * 60 + group(text, parts, 11);
-    return micros(
-        minute + group(text, parts, 6) + ("-".equals(parts.group(8)) ? offset : -offset), nanos);
+        group(text, parts, 10) * 3_600 + group(text, parts, 11) * 60 + group(text, parts, 12);
+    long micros =
+        micros(
+            minute + group(text, parts, 6) + ("-".equals(parts.group(9)) ? offset : -offset),
+            nanos);
+    if (parts.start(8) >= 0) {
+      throw Misfit.roundedTime(text, micros);
+    }
+    return micros;
   }
 
   /// 0 if the group is absent or empty.
@@ -208,12 +243,17 @@ public final class Conversions {
     return from == to ? 0 : Integer.parseInt(text, from, to, 10);
   }
 
-  /// Errors: `ArithmeticException`, `DateTimeException`.
+  /// Errors: `ArithmeticException`, `DateTimeException`, [Misfit#roundedTime].
   public static long micros(long seconds, int nanos) {
-    return finite(
-        Math.addExact(
-            Math.multiplyExact(seconds, 1_000_000),
-            ChronoField.NANO_OF_SECOND.checkValidValue(nanos) / 1_000));
+    long micros =
+        finite(
+            Math.addExact(
+                Math.multiplyExact(seconds, 1_000_000),
+                ChronoField.NANO_OF_SECOND.checkValidValue(nanos) / 1_000));
+    if (nanos % 1_000 != 0) {
+      throw roundedTimestamp(Scalar.TIMESTAMP, Instant.ofEpochSecond(seconds, nanos), micros);
+    }
+    return micros;
   }
 
   private static Shape variableScale(List<Shape.Field> fields, Shape base) {

@@ -16,13 +16,15 @@ import io.floe.schemas.format.JsonText;
 import io.floe.schemas.format.Messages;
 import io.floe.schemas.format.ValueBudget;
 import java.io.IOException;
+import java.math.BigDecimal;
 
 /// Parses the JSON of records within a budget. It accepts `NaN` and `Infinity`, as Python writes
-/// them.
+/// them. These and negative zero, which no `BigDecimal` holds, are the only double nodes.
 ///
 /// Errors: [InvalidValue].
 public final class JsonTrees {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+  private static final JsonNode NEGATIVE_ZERO = NODES.numberNode(-0.0);
   private static final JsonFactory FACTORY =
       JsonFactory.builder()
           .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
@@ -92,13 +94,24 @@ public final class JsonTrees {
       case VALUE_NUMBER_INT ->
           in.getNumberType() == JsonParser.NumberType.BIG_INTEGER
               ? NODES.numberNode(in.getBigIntegerValue())
-              : NODES.numberNode(in.getLongValue());
-      case VALUE_NUMBER_FLOAT ->
-          in.isNaN()
-              ? NODES.numberNode(in.getDoubleValue())
-              : NODES.numberNode(in.getDecimalValue());
+              : in.getLongValue() == 0 && keepsMinus(in, budget)
+                  ? NEGATIVE_ZERO
+                  : NODES.numberNode(in.getLongValue());
+      case VALUE_NUMBER_FLOAT -> {
+        if (in.isNaN()) {
+          yield NODES.numberNode(in.getDoubleValue());
+        }
+        BigDecimal number = in.getDecimalValue();
+        yield number.signum() == 0 && keepsMinus(in, budget)
+            ? NEGATIVE_ZERO
+            : NODES.numberNode(number);
+      }
       case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(in.getBooleanValue());
       default -> NODES.nullNode();
     };
+  }
+
+  private static boolean keepsMinus(JsonParser in, ValueBudget budget) throws IOException {
+    return !budget.isCoarse() && in.getTextCharacters()[in.getTextOffset()] == '-';
   }
 }

@@ -138,16 +138,17 @@ public final class JsonValues {
   }
 
   private static BigDecimal exact(JsonNode node) {
-    return expect(node.isNumber() && !node.isDouble(), "a number", node).decimalValue();
+    return expect(node.isNumber() && !isNotFinite(node), "a number", node).decimalValue();
   }
 
   /// Jackson, and so Connect, writes these values as strings.
   private static boolean isNotFinite(JsonNode node) {
-    return node.isDouble() || (node.isTextual() && NOT_FINITE.contains(node.textValue()));
+    return (node.isDouble() && !Double.isFinite(node.doubleValue()))
+        || (node.isTextual() && NOT_FINITE.contains(node.textValue()));
   }
 
   private static double toDouble(JsonNode node) {
-    if (isNotFinite(node)) {
+    if (node.isDouble() || isNotFinite(node)) {
       return Double.parseDouble(node.asText());
     }
     BigDecimal given = exact(node);
@@ -159,7 +160,7 @@ public final class JsonValues {
   }
 
   private static float toFloat(JsonNode node) {
-    if (isNotFinite(node)) {
+    if (node.isDouble() || isNotFinite(node)) {
       return Float.parseFloat(node.asText());
     }
     float nearest = exact(node).floatValue();

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
@@ -116,10 +115,8 @@ public final class ShapeJson {
       case STRING -> out.writeString((String) value);
       case BYTES -> out.writeObject(value);
       case DATE -> out.writeString(LocalDate.ofEpochDay((int) value).toString());
-
-      case LOCAL_TIMESTAMP ->
-          out.writeString(DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(utc(value)));
-      case TIMESTAMP -> out.writeString(DateTimeFormatter.ISO_INSTANT.format(utc(value)));
+      case LOCAL_TIMESTAMP, TIMESTAMP ->
+          out.writeString(timestamp(type, Instant.EPOCH.plus((long) value, ChronoUnit.MICROS)));
       case JSON, NULL -> {
         switch (value) {
           case Shaped shaped -> write(shaped.shape(), shaped.value(), depth);
@@ -131,8 +128,10 @@ public final class ShapeJson {
     }
   }
 
-  private static OffsetDateTime utc(Object micros) {
-    return Instant.EPOCH.plus((long) micros, ChronoUnit.MICROS).atOffset(ZoneOffset.UTC);
+  static String timestamp(Scalar type, Instant time) {
+    return type == Scalar.TIMESTAMP
+        ? DateTimeFormatter.ISO_INSTANT.format(time)
+        : DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time.atOffset(ZoneOffset.UTC));
   }
 
   /// UTF-8 cannot hold an unpaired surrogate, but JSON's escape can.

@@ -71,6 +71,7 @@ final class ValueReader {
   private @Nullable Lookup latestJsonSchema;
   private @Nullable Integer assumedJsonSchemaId;
   private boolean wasBareJson;
+  private boolean isCoarse;
   private int schemaId;
 
   /// @param onEviction is told when the shapes returned so far will not be returned again
@@ -85,11 +86,14 @@ final class ValueReader {
   @Nullable Shaped read(RecordCursor record, ValueBudget budget) {
     schemaId = 0;
     wasBareJson = false;
+    if (isCoarse) {
+      budget.coarsen();
+    }
     if (!record.hasValue()) {
       return null;
     }
     if (frame.readValue(record)) {
-      return read(frame, budget);
+      return framed(frame, budget);
     }
     if (frame.isInHeader()) {
       throw new InvalidValue(frame.problem());
@@ -99,8 +103,14 @@ final class ValueReader {
     return json(bytes, budget);
   }
 
-  /// Reads a key or value that names its schema.
-  Shaped read(SchemaFrame named, ValueBudget budget) {
+  /// Reads a key that names its schema.
+  Shaped read(SchemaFrame key, ValueBudget budget) {
+    // After a misfit the key would be compared by its bytes, which change with its schema's id.
+    budget.coarsen();
+    return framed(key, budget);
+  }
+
+  private Shaped framed(SchemaFrame named, ValueBudget budget) {
     Found found = find(named.hasGuid() ? named.guid() : named.id());
     schemaId = found.id();
     return found.reader().read(named.payload(found.format()), budget);
@@ -146,6 +156,11 @@ final class ValueReader {
   /// Reads bare JSON with one of [#jsonSchemaIds] from now on.
   void assumeJsonSchema(int id) {
     assumedJsonSchemaId = id;
+  }
+
+  /// Whether to read the following values with a [coarse][ValueBudget#coarsen] budget.
+  void assumeCoarse(boolean isAssumed) {
+    isCoarse = isAssumed;
   }
 
   private @Nullable Shaped json(byte[] bytes, ValueBudget budget) {

@@ -39,7 +39,7 @@ final class ColumnTypesTest {
         {'type':'long','logicalType':'time-micros'} | 1 | string | 00:00:00.000001
         {'type':'long','logicalType':'timestamp-millis'} | 1 | timestamptz | 1970-01-01T00:00:00.001+00:00
         {'type':'long','logicalType':'timestamp-micros'} | 1 | timestamptz | 1970-01-01T00:00:00.000001+00:00
-        {'type':'long','logicalType':'timestamp-nanos'} | -1 | timestamptz | 1969-12-31T23:59:59.999999+00:00
+        {'type':'long','logicalType':'timestamp-nanos'} | -1000 | timestamptz | 1969-12-31T23:59:59.999999+00:00
         {'type':'long','logicalType':'local-timestamp-millis'} | 1 | timestamp | 1970-01-01T00:00:00.001
         {'type':'long','connect.name':'io.debezium.time.MicroTimestamp'} | 1 | timestamp | 1970-01-01T00:00:00.000001
         {'type':'bytes','logicalType':'decimal','precision':4,'scale':2} | -12.50 | decimal(4, 2) | -12.50
@@ -107,7 +107,7 @@ final class ColumnTypesTest {
         {'enum':['a','b']} | 'a' | string | a
         {'type':'string','title':'date'} | 'soon' | string | soon
         {'type':'string','format':'date'} | '2024-02-29' | date | 2024-02-29
-        {'type':'string','format':'date-time'} | '2024-02-29T01:00:00.123456789+01:00' | timestamptz | 2024-02-29T00:00:00.123456+00:00
+        {'type':'string','format':'date-time'} | '2024-02-29T01:00:00.123456000+01:00' | timestamptz | 2024-02-29T00:00:00.123456+00:00
         {'type':['string'],'format':'date-time'} | '2024-02-29 01:00:00' | timestamptz | 2024-02-29T01:00:00+00:00
         {'anyOf':[{'type':'string'},{'type':'integer'}]} | 'a\\ud800' | string | 'a\\ud800'
         {'type':'object'} | {'a':0.10} | string | {'a':0.10}
@@ -141,9 +141,9 @@ final class ColumnTypesTest {
         'int64','name':'org.apache.kafka.connect.data.Timestamp' | 1 | timestamptz | 1970-01-01T00:00:00.001+00:00
         'int32','name':'io.debezium.time.Time' | 1 | string | 00:00:00.001000
         'int64','name':'io.debezium.time.MicroTime' | -3020399000001 | string | -838:59:59.000001
-        'int64','name':'io.debezium.time.NanoTime' | 1999 | string | 00:00:00.000001
+        'int64','name':'io.debezium.time.NanoTime' | 1000 | string | 00:00:00.000001
         'int64','name':'io.debezium.time.Timestamp' | 1 | timestamp | 1970-01-01T00:00:00.001
-        'int64','name':'io.debezium.time.NanoTimestamp' | 1999 | timestamp | 1970-01-01T00:00:00.000001
+        'int64','name':'io.debezium.time.NanoTimestamp' | 1000 | timestamp | 1970-01-01T00:00:00.000001
         'string','name':'io.debezium.time.ZonedTimestamp' | '2024-02-29T01:02:03.000004Z' | timestamptz | 2024-02-29T01:02:03.000004+00:00
         'string','name':'io.debezium.time.IsoDate' | '2024-02-29Z' | date | 2024-02-29
         'string','name':'io.debezium.time.IsoTime' | '01:02:03Z' | string | 01:02:03.000000

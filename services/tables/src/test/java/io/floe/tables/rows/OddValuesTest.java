@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.model.schema.SchemaFormat;
 import io.floe.model.table.TableMode;
+import io.floe.schemas.SchemaCache;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -72,7 +76,9 @@ final class OddValuesTest {
         '2026-04-05 10:30:00.5+02' | 2026-04-05T08:30:00.5+00:00 | -
         '2026-04-05 10:30:00 -0330' | 2026-04-05T14:00:00+00:00 | -
         '2026-04-05 10:30:00,012 UTC' | 2026-04-05T10:30:00.012+00:00 | -
-        '2026-04-05t10:30:00.123456789012z' | 2026-04-05T10:30:00.123456+00:00 | -
+        '2026-04-05t10:30:00.123456789012z' | 2026-04-05T10:30:00.123456+00:00 | =
+        '2026-04-05T10:30:00.1234560001-01' | 2026-04-05T11:30:00.123456+00:00 | =
+        '2026-04-05T10:30:00.123456000Z' | 2026-04-05T10:30:00.123456+00:00 | -
         '2026-04-05T23:59:00+23:59' | 2026-04-05T00:00:00+00:00 | -
         '2026-04-05T10:30+02:00[Europe/Paris]' | 2026-04-05T08:30:00+00:00 | -
         '1900-01-01T00:19:32+00:19:32' | 1900-01-01T00:00:00+00:00 | -
@@ -130,6 +136,85 @@ final class OddValuesTest {
     table.addHex(id, "02 0264");
     table.addHex(id, "02 00");
     assertThat(table.rows()).containsExactly("(_json={'f':100} id=1)", "(_json={'f':''} id=1)");
+  }
+
+  @Test
+  void keepsNanoseconds() {
+    check(
+        """
+        {'type':'long','logicalType':'timestamp-nanos'} | -1 | 1969-12-31T23:59:59.999999+00:00 | '1969-12-31T23:59:59.999999999Z'
+        {'type':'long','logicalType':'local-timestamp-nanos'} | 1999 | 1970-01-01T00:00:00.000001 | '1970-01-01T00:00:00.000001999'
+        {'type':'long','connect.name':'io.debezium.time.NanoTime'} | 1009 | 00:00:00.000001 | '00:00:00.000001009'
+        {'type':'long','connect.name':'io.debezium.time.NanoTime'} | -1 | -00:00:00.000001 | '-00:00:00.000000001'
+        {'type':'string','connect.name':'io.debezium.time.IsoTime'} | '01:02:03.0000045' | 01:02:03.000004 | '01:02:03.000004500'
+        """,
+        (type, value) -> table.add(table.avro("id int", "f " + type), value));
+    check(
+        """
+        google.protobuf.Timestamp | '2026-04-05T10:30:00.123456789Z' | 2026-04-05T10:30:00.123456+00:00 | =
+        google.type.TimeOfDay | {'hours':1,'nanos':1} | 01:00:00.000000 | '01:00:00.000000001'
+        message N { N n = 1; google.protobuf.Timestamp t = 2; } N | {'n':{'t':'2026-04-05T10:30:00.123456789Z'}} | (n={'t':'2026-04-05T10:30:00.123456789Z'}) | -
+        """,
+        (type, value) ->
+            table.add(
+                table.proto(
+                    "import 'google/protobuf/timestamp.proto'; import 'google/type/timeofday.proto';"
+                        + "message M { int32 id = 1; "
+                        + type
+                        + " f = 2; }"),
+                value));
+  }
+
+  @Test
+  void keepsTheSignOfZero() {
+    check(
+        """
+        {'type':'number'} | -0.0 | -0.0 | -
+        {'type':'number'} | -0 | -0.0 | -
+        {'type':'number'} | 0.0 | 0.0 | -
+        {'type':'number','connect.type':'float32'} | -0e3 | -0.0 | -
+        {'type':'integer'} | -0.0 | 0 | -
+        {'type':'integer'} | -0 | 0 | -
+        {'type':'integer'} | NaN | - | 'NaN'
+        {'type':'boolean'} | [-0.0] | - | =
+        """,
+        this::addJson);
+  }
+
+  @Test
+  void canWriteTimesAndZerosAsEarlierReleasesDid() {
+    String record =
+        "{'schema':{'type':'struct','fields':[{'field':'t','type':'int64','name':'io.debezium.time.NanoTime'},"
+            + "{'field':'z','type':'double'}]},'payload':{'t':1999,'z':-0.0}}";
+    table.converter.reader().assumeCoarse(true);
+    table.add(record);
+    table.converter.reader().assumeCoarse(false);
+    table.add(record);
+
+    assertThat(table.rows())
+        .containsExactly(
+            "(t=00:00:00.000001 z=0.0)",
+            "(_json={'t':'00:00:00.000001999'} t=00:00:00.000001 z=-0.0)");
+  }
+
+  @Test
+  void aKeyWithNanosecondsOutlastsItsSchemasVersion() {
+    KeyReader keys = new KeyReader(TableMode.UPSERT, "orders", table, new SchemaCache());
+    List<RowKey> identities = new ArrayList<>();
+    for (String more : List.of("", "int32 n = 2;")) {
+      int id =
+          table.register(
+              "orders-key",
+              SchemaFormat.PROTOBUF,
+              "syntax = 'proto3'; import 'google/protobuf/timestamp.proto';"
+                  + "message K { google.protobuf.Timestamp t = 1; "
+                  + more
+                  + "}");
+      byte[] key = table.encode(id, "{'t':'2026-04-05T10:30:00.123456789Z'}");
+      identities.add(keys.ofRow(ByteBuffer.wrap(key), List.of()));
+    }
+
+    assertThat(identities.getFirst()).isEqualTo(identities.getLast());
   }
 
   @Test
