@@ -1,5 +1,6 @@
 package io.floe.compatibility;
 
+import static io.floe.compatibility.TableFixture.ALTERED;
 import static io.floe.compatibility.TableFixture.APPEND;
 import static io.floe.compatibility.TableFixture.CHECKED;
 import static io.floe.compatibility.TableFixture.DEBEZIUM;
@@ -60,6 +61,13 @@ final class StoredTableTest {
         changes.delete(3);
         tables.flush(DEBEZIUM, 26);
       }
+      if (names.contains(ALTERED)) {
+        assertThat(tables.flush(ALTERED, 5).at("/contents/warnings")).hasSize(1);
+        expected.removeIf(row -> row.startsWith("row " + ALTERED) && ChangeEvents.isRowOf(row, 0));
+        expected.add(new ChangeEvents(producer, ALTERED).altered(true).write("u", 0, 50));
+        assertThat(tables.flush(ALTERED, 6).at("/contents/columns").findValuesAsText("name"))
+            .endsWith("quantity__int", "quantity", "note__dropped", "note");
+      }
       assertThat(rows(tables, names)).containsExactlyInAnyOrderElementsOf(expected);
 
       assertThat(send(producer, CHECKED, "k", TableFixture.item(1))).isZero();
@@ -97,6 +105,6 @@ final class StoredTableTest {
         table,
         row.get(0, Long.class),
         UTF_8.decode(row.get(1, ByteBuffer.class)),
-        row.get(3, String.class) == null ? row.get(2, Integer.class) : "error");
+        row.get(3, String.class) == null ? row.get(2, Object.class) : "error");
   }
 }

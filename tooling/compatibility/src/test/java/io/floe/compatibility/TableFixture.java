@@ -31,6 +31,7 @@ final class TableFixture implements AutoCloseable {
   static final String APPEND = "orders";
   static final String UPSERT = "stock";
   static final String DEBEZIUM = "items";
+  static final String ALTERED = "altered";
   static final String CHECKED = "checked";
   static final String BUCKET = "s3://lake/";
 
@@ -166,6 +167,9 @@ final class TableFixture implements AutoCloseable {
         tables.flush(UPSERT, 12);
         trim(kafka, APPEND, 5);
         rows.addAll(writeChanges(tables, kafka, producer));
+        if (followsAlters()) {
+          rows.addAll(writeAlters(tables, kafka, producer));
+        }
       }
       tables.stop();
     }
@@ -190,6 +194,28 @@ final class TableFixture implements AutoCloseable {
     changes.delete(1);
     tables.flush(DEBEZIUM, 23);
     trim(kafka, DEBEZIUM, 5);
+    return rows;
+  }
+
+  /// From format version 17 on.
+  private static boolean followsAlters() {
+    return ClassLoader.getSystemResource("io/floe/tables/rows/ColumnHistory.class") != null;
+  }
+
+  /// Leaves the ids 0, 2 and 4, a truncation, a replaced column, a dropped one and a warning.
+  private static List<String> writeAlters(
+      TableFixture tables, KafkaClients kafka, KafkaProducer<byte[], byte[]> producer)
+      throws Exception {
+    create(kafka, ALTERED, ChangeEvents.PARTITIONS, "floe.table", "debezium");
+    ChangeEvents changes = new ChangeEvents(producer, ALTERED);
+    var _ = changes.write("c", 6, 6);
+    changes.truncate();
+    List<String> rows =
+        List.of(
+            changes.write("c", 0, 10),
+            changes.altered(true).write("c", 2, 12),
+            changes.altered(false).write("c", 4, 14));
+    tables.flush(ALTERED, 5);
     return rows;
   }
 

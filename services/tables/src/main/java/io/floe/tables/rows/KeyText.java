@@ -143,7 +143,8 @@ final class KeyText {
 
   private @Nullable Long exactMicros(Shaped time) {
     try {
-      return switch (time.shape().decode(time.value(), budget)) {
+      // The budget of a key rounds nanoseconds.
+      return switch (time.shape().decode(time.value(), new ValueBudget(0))) {
         case Integer days -> Math.multiplyExact(days.longValue(), TimeUnit.DAYS.toMicros(1));
         case Long micros -> micros;
         case null, default -> null;
