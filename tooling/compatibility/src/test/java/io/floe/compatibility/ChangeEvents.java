@@ -65,8 +65,8 @@ record ChangeEvents(KafkaProducer<byte[], byte[]> producer, String topic, String
     String payload = "{'before':%s,'after':%s,'op':'%s'}".formatted(before, after, operation);
     String schema =
         ("{'type':'struct','fields':[%s,%s,{'type':'string','optional':false,'field':'op'}],"
-              + "'optional':false,'name':'shop.items.Envelope'}")
-          .formatted(ROW.formatted(ID, columns, "before"), ROW.formatted(ID, columns, "after"));
+                + "'optional':false,'name':'shop.items.Envelope'}")
+            .formatted(ROW.formatted(ID, columns, "before"), ROW.formatted(ID, columns, "after"));
     return Fixture.utf8(envelope(schema, payload));
   }
 

@@ -67,7 +67,7 @@ interface Cell {
         Object nearest = misfit.nearest();
         Object stored = nearest == null ? null : next.convert(nearest, context);
         context.rest = misfit.original();
-        context.hasMisfit = true;
+        context.hasMisfit |= !misfit.isRoundedTime();
         return stored;
       }
       return decoded == null ? null : next.convert(decoded, context);

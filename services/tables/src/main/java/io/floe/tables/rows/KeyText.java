@@ -2,6 +2,7 @@ package io.floe.tables.rows;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.floe.schemas.format.InvalidValue;
+import io.floe.schemas.format.Misfit;
 import io.floe.schemas.format.Shape;
 import io.floe.schemas.format.Shape.Scalar;
 import io.floe.schemas.format.Shaped;
@@ -132,23 +133,26 @@ final class KeyText {
     Shape type = column.shape().decoded();
     boolean isTime =
         type == Scalar.DATE || type == Scalar.LOCAL_TIMESTAMP || type == Scalar.TIMESTAMP;
-    Long micros = isTime ? exactMicros(column) : null;
-    if (micros == null) {
+    String time = isTime ? exactTime(column) : null;
+    if (time == null) {
       write(column.shape(), column.value(), depth);
     } else {
-      text('t', micros.toString());
+      text('t', time);
     }
     return type == Scalar.TIMESTAMP ? 'z' : isTime ? 't' : 'v';
   }
 
-  private @Nullable Long exactMicros(Shaped time) {
+  private static @Nullable String exactTime(Shaped time) {
     try {
       // The budget of a key rounds nanoseconds.
       return switch (time.shape().decode(time.value(), new ValueBudget(0))) {
-        case Integer days -> Math.multiplyExact(days.longValue(), TimeUnit.DAYS.toMicros(1));
-        case Long micros -> micros;
+        case Integer days ->
+            Long.toString(Math.multiplyExact(days.longValue(), TimeUnit.DAYS.toMicros(1)));
+        case Long micros -> micros.toString();
         case null, default -> null;
       };
+    } catch (Misfit misfit) {
+      return misfit.isRoundedTime() ? String.valueOf(misfit.original().value()) : null;
     } catch (InvalidValue | ArithmeticException _) {
       return null;
     }

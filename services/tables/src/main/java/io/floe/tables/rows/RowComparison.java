@@ -146,7 +146,21 @@ public final class RowComparison {
     return problems;
   }
 
+  /// Release 0.4.0 dropped nanoseconds and the sign of zero.
   private Verdict attempt(int partition, RecordCursor record, StructLike stored) {
+    Verdict verdict = convertAndCompare(partition, record, stored);
+    if (!(verdict instanceof Different)) {
+      return verdict;
+    }
+    converter.reader().assumeCoarse(true);
+    try {
+      return convertAndCompare(partition, record, stored) instanceof Same same ? same : verdict;
+    } finally {
+      converter.reader().assumeCoarse(false);
+    }
+  }
+
+  private Verdict convertAndCompare(int partition, RecordCursor record, StructLike stored) {
     triedFilled.clear();
     triedStrays.clear();
     Row row = converter.convert(partition, record);

@@ -91,7 +91,7 @@ final class MemorySource {
     String type =
         switch (parts[1]) {
           case "Date" -> "'int32','name':'io.debezium.time.Date'";
-          case "Timestamp", "MicroTimestamp" ->
+          case "Timestamp", "MicroTimestamp", "NanoTimestamp" ->
               "'int64','name':'io.debezium.time." + parts[1] + "'";
           case "ZonedTimestamp" -> "'string','name':'io.debezium.time.ZonedTimestamp'";
           case String other when decimal.length == 1 -> "'" + other + "'";

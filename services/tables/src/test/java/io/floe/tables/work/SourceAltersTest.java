@@ -405,8 +405,11 @@ final class SourceAltersTest {
     source.key = "at MicroTimestamp";
     source.putWithKey(2, List.of(86_400_000_000L), 1, 3);
     source.putWithKey(2, List.of(86_400_000_001L), 2, 4);
+    source.key = "at NanoTimestamp";
+    source.putWithKey(0, List.of(86_400_000_001_000L), 2, 5);
+    source.putWithKey(0, List.of(86_400_000_001_001L), 3, 6);
 
-    assertEqual("a", "1@3", "2@4");
+    assertEqual("a", "1@3", "2@5", "3@6");
   }
 
   @Test

@@ -105,6 +105,22 @@ final class ValueVerificationTest {
     return "offset %d of partition 1: column %s differs from the record".formatted(offset, column);
   }
 
+  @Test
+  void nanosecondsAreNoFaultWhetherOrNotARowHasThem() {
+    create("append");
+    send(
+        "k",
+        "{'field':'at','type':'int64','name':'io.debezium.time.NanoTimestamp'}",
+        "{'at':1001}");
+    assertThat(topic.rows(Columns.JSON)).singleElement().asString().contains(".000001001");
+    assertThat(topic.worker.committed().contents().inexactRows()).isZero();
+
+    // As release 0.4.0 wrote the row.
+    change(0, row -> row.setField(Columns.JSON, null));
+
+    assertThat(topic.verify()).isEmpty();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"append", "upsert"})
   void findsEachChangedValue(String mode) {
