@@ -9,6 +9,12 @@ import java.nio.charset.CharacterCodingException;
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoField;
+import java.time.temporal.TemporalAccessor;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +34,15 @@ final class Casts {
 
   /// Bounds the work for a text such as `1e999999999`.
   private static final int DIGITS_MAX = 400;
+
+  private static final DateTimeFormatter TIME =
+      new DateTimeFormatterBuilder()
+          .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
+          .optionalStart()
+          .parseLenient()
+          .appendOffset("+HH", "Z")
+          .toFormatter(Locale.ROOT)
+          .withResolverStyle(ResolverStyle.STRICT);
 
   /// Whether a value was lost, or rounded to a floating-point number.
   boolean isInexact;
@@ -181,8 +196,13 @@ final class Casts {
       return (Long) value;
     }
     String text = text(from, value).strip().replace(' ', 'T');
-    return DateTimeUtil.microsFromTimestamp(
-        text.contains("T") ? LocalDateTime.parse(text) : LocalDate.parse(text).atStartOfDay());
+    if (!text.contains("T")) {
+      return DateTimeUtil.microsFromTimestamp(LocalDate.parse(text).atStartOfDay());
+    }
+    TemporalAccessor time = TIME.parse(text);
+    return time.isSupported(ChronoField.OFFSET_SECONDS)
+        ? DateTimeUtil.microsFromTimestamptz(OffsetDateTime.from(time))
+        : DateTimeUtil.microsFromTimestamp(LocalDateTime.from(time));
   }
 
   private static boolean isNumber(Type type) {

@@ -19,16 +19,26 @@ import org.jspecify.annotations.Nullable;
 final class ChangeEvents {
   private static final int SOURCE_CHARS_MAX = 255;
 
+  /// More than two clocks differ by, and less than two time zones do.
+  private static final long SKEW_MILLIS_MAX = 600_000;
+
   private ChangeEvents() {}
 
   /// @param after the row after the change; null unless the kind is `VALUE`
   /// @param micros see [Row#eventMicros]
   /// @param source its block of that name, decoded
-  record Event(Row.Kind kind, @Nullable Shaped after, long micros, Shaped source) {
+  record Event(
+      Row.Kind kind, @Nullable Shaped after, long micros, Shaped source, boolean isSnapshot) {
     /// @param timestamp that of the record, which stands for a time that the event lacks
     Moment moment(long timestamp) {
       long millis = number(sourceField("ts_ms"));
-      return new Moment(millis > 0 ? millis : timestamp, micros > 0 ? micros : timestamp * 1_000);
+      long known = Math.max(0, timestamp);
+      // A connector can give its snapshot the database's local time (DBZ-8749). Every later change
+      // would then count as an old one.
+      if (isSnapshot && known > 0 && millis - known > SKEW_MILLIS_MAX) {
+        millis = known;
+      }
+      return new Moment(millis > 0 ? millis : known, micros > 0 ? micros : known * 1_000);
     }
 
     Source origin(ValueBudget budget) {
@@ -65,10 +75,10 @@ final class ChangeEvents {
         if (after.value() == null) {
           throw new InvalidValue("its op is " + operation + ", but it has no after");
         }
-        yield new Event(Row.Kind.VALUE, after, micros, source);
+        yield new Event(Row.Kind.VALUE, after, micros, source, operation.equals("r"));
       }
-      case "d" -> new Event(Row.Kind.DELETE, null, micros, source);
-      case "t" -> new Event(Row.Kind.TRUNCATE, null, micros, source);
+      case "d" -> new Event(Row.Kind.DELETE, null, micros, source, false);
+      case "t" -> new Event(Row.Kind.TRUNCATE, null, micros, source, false);
       default ->
           throw new InvalidValue("its op " + Messages.brief(operation) + " is not c, r, u, d or t");
     };

@@ -70,11 +70,9 @@ final class ColumnNames {
   }
 
   String stem(String field) {
-    String safe =
-        UNSAFE.matcher(field.substring(0, Math.min(field.length(), CHARS_MAX))).replaceAll("_");
-    String hashed = safe + "__" + hash(field);
+    String hashed = hashed(field);
     boolean isUsable =
-        safe.equals(field)
+        safe(field).equals(field)
             && !field.isEmpty()
             && !TYPE_SUFFIX.matcher(field).find()
             && !HASH_SUFFIX.matcher(field).find()
@@ -84,6 +82,15 @@ final class ColumnNames {
             && !stems.containsKey(hashed)
             && (stems.containsKey(field) || !taken.contains(folded(field)));
     return isUsable ? field : hashed;
+  }
+
+  /// The stem of a field whose name cannot be used.
+  static String hashed(String field) {
+    return safe(field) + "__" + hash(field);
+  }
+
+  private static String safe(String field) {
+    return UNSAFE.matcher(field.substring(0, Math.min(field.length(), CHARS_MAX))).replaceAll("_");
   }
 
   /// The positions of the columns that the struct had at first.

@@ -172,7 +172,7 @@ final class Evolution {
         Mapping kept = map(shape, column.type());
         columns.set(position, NestedField.from(column).ofType(kept.type()).build());
         indexes.set(position, cells.size());
-        changes.kept(position, whole, columns);
+        changes.kept(position, columns);
         cells.add(kept.cell());
       }
       int id = columns.get(position).fieldId();
@@ -180,7 +180,7 @@ final class Evolution {
       matcher.mapped(field, id);
     }
     if (matcher instanceof SourceChanges source) {
-      source.finish();
+      source.finish(columns);
     }
     return new Mapping(
         Types.StructType.of(columns),

@@ -41,8 +41,8 @@ final class SourceChanges implements FieldMatcher {
 
   @Override
   public void match(List<Shape.Field> fields, StructColumns columns) {
-    if (age instanceof SourceTable.Past(Moment since)) {
-      columns.directToFormerNames(fields, "", since, history.formerNames);
+    if (age instanceof SourceTable.Past) {
+      columns.directToFormerNames(fields, "", age.since(), history.formerNames);
     }
     Map<String, Column> known = new LinkedHashMap<>();
     for (Column each : before.columns()) {
@@ -57,7 +57,12 @@ final class SourceChanges implements FieldMatcher {
         .filter(each -> columns.stemOf(each.column()) != null)
         .forEach(dropped::add);
     switch (age) {
-      case SourceTable.Past past -> compare(known, given, past.since(), columns);
+      case SourceTable.Past past -> {
+        // The last version differs only in the columns that another engine has renamed.
+        if (!past.isLast()) {
+          compare(known, given, past.since(), columns);
+        }
+      }
       case SourceTable.Altered altered -> {
         if (!known.isEmpty()) {
           alter(known, given, altered, columns);
@@ -94,6 +99,16 @@ final class SourceChanges implements FieldMatcher {
       StructColumns columns) {
     Moment now = altered.since();
     Map<String, String> renames = renames(known.keySet(), given.keySet(), altered.isPostgres());
+    for (String old : known.keySet()) {
+      if (!given.containsKey(old)) {
+        given.forEach(
+            (stem, field) -> {
+              if (old.equalsIgnoreCase(field.name())) {
+                renames.put(stem, old);
+              }
+            });
+      }
+    }
     for (var entry : given.entrySet()) {
       String stem = entry.getKey();
       Shape.Field field = entry.getValue();
@@ -121,7 +136,7 @@ final class SourceChanges implements FieldMatcher {
     List<String> remaining = old.stream().filter(given::contains).toList();
     List<String> reordered = given.stream().filter(old::contains).toList();
     boolean isInOrder = remaining.equals(reordered);
-    if (!isInOrder && isPostgres) {
+    if (!isInOrder && (isPostgres || remaining.size() < old.size())) {
       int first = 0;
       while (remaining.get(first).equals(reordered.get(first))) {
         first++;
@@ -140,6 +155,10 @@ final class SourceChanges implements FieldMatcher {
       }
       if (!from.isEmpty() && !to.isEmpty() && !(isRename && isPostgres)) {
         warnOfRename(from.getFirst(), to.getFirst());
+      } else if (from.isEmpty() && !to.isEmpty() && isPostgres && gap < gone.size() - 1) {
+        warn(
+            "column %s is new but not the last, so older rows may have wrong values in it and in renamed columns"
+                .formatted(to.getFirst()));
       }
     }
     return renames;
@@ -159,29 +178,27 @@ final class SourceChanges implements FieldMatcher {
     return gaps;
   }
 
-  /// Renames a dropped column that has a new column's name. Returns whether the name is free.
+  /// Renames a dropped column that has a new column's name, in any case. Returns whether the name
+  /// is free.
   private boolean vacate(String stem, Shape.Field field, StructColumns columns) {
-    NestedField holder = columns.first(stem);
-    if (holder == null) {
-      return true;
+    boolean isTaken = columns.first(stem) != null;
+    for (Dropped old : dropped) {
+      String name = columns.stemOf(old.column());
+      if (name != null && (isTaken ? name.equals(stem) : name.equalsIgnoreCase(field.name()))) {
+        String aside = name + DROPPED_SUFFIX;
+        for (int attempt = 2; columns.first(columns.stem(aside)) != null; attempt++) {
+          aside = name + DROPPED_SUFFIX + attempt;
+        }
+        columns.rename(name, aside);
+        history.renamed(new FormerName(old.column(), "", name, old.at()));
+        return true;
+      }
     }
-    Dropped old =
-        dropped.stream()
-            .filter(each -> stem.equals(columns.stemOf(each.column())))
-            .findFirst()
-            .orElse(null);
-    if (old == null) {
+    if (isTaken) {
       // The column is older than the history.
       warnOfNewColumn(stem);
-      return false;
     }
-    String aside = stem + DROPPED_SUFFIX;
-    for (int attempt = 2; columns.first(columns.stem(aside)) != null; attempt++) {
-      aside = stem + DROPPED_SUFFIX + attempt;
-    }
-    columns.rename(stem, aside);
-    history.renamed(new FormerName(old.column(), "", field.name(), old.at()));
-    return true;
+    return !isTaken;
   }
 
   private void warnOfDefault(String stem) {
@@ -213,13 +230,30 @@ final class SourceChanges implements FieldMatcher {
       mapped.add(
           old == null
               ? new Column(column, altered.since(), field.declaration().impliesValue())
-              : old);
+              : new Column(column, old.since(), old.impliesValue()));
+    }
+  }
+
+  /// A migration can fill a column of another type, drop the old one and give its name to the new
+  /// one. The events then show a drop and a change of type.
+  private void warnOfExchanges(List<NestedField> columns) {
+    Map<Integer, NestedField> byId = new HashMap<>();
+    columns.forEach(each -> byId.put(each.fieldId(), each));
+    for (ColumnHistory.Replacement each : history.replacements.values()) {
+      NestedField added = each.at().equals(age.since()) ? byId.get(each.by()) : null;
+      for (Dropped old : dropped) {
+        NestedField gone = old.at().equals(age.since()) ? byId.get(old.column()) : null;
+        if (added != null && gone != null && added.type().equals(gone.type())) {
+          warnOfRename(ColumnNames.stemOf(gone.name()), ColumnNames.stemOf(added.name()));
+        }
+      }
     }
   }
 
   /// Records a new version, after the last field.
-  void finish() {
+  void finish(List<NestedField> columns) {
     if (age instanceof SourceTable.Altered altered) {
+      warnOfExchanges(columns);
       List<SourceTable.Version> versions = new ArrayList<>(before.versions());
       versions.add(altered.version());
       history.source =

@@ -21,6 +21,7 @@ record SourceTable(
   /// @param source the database and table of its first event
   record Version(long signature, Moment since, String source) {}
 
+  /// @param column the latest, because another engine may drop one that was replaced
   /// @param impliesValue whether adding it gives the source's existing rows a value
   record Column(int column, Moment since, boolean impliesValue) {}
 
@@ -33,7 +34,9 @@ record SourceTable(
   }
 
   /// One that was seen before, or that is older than the last one.
-  record Past(Moment since) implements Age {}
+  ///
+  /// @param isLast whether the event has the columns of the last version
+  record Past(Moment since, boolean isLast) implements Age {}
 
   /// A new one.
   record Altered(Version version, boolean isPostgres) implements Age {
@@ -70,7 +73,7 @@ record SourceTable(
   Age age(long signature, Moment moment, Supplier<ChangeEvents.Source> origin, boolean isLate) {
     Version last = versions.isEmpty() ? null : versions.getLast();
     if (last != null && last.signature() == signature && !last.since().isAfter(moment)) {
-      return new Past(last.since());
+      return new Past(last.since(), true);
     }
     Version same = null;
     Moment since = Moment.FIRST;
@@ -83,10 +86,10 @@ record SourceTable(
     if (same != null
         && last != null
         && (last.since().isAfter(moment) || !last.source().equals(source.table()))) {
-      return new Past(same.since());
+      return new Past(same.since(), same.equals(last));
     }
     if (isLate) {
-      return new Past(since);
+      return new Past(since, false);
     }
     return new Altered(new Version(signature, moment, source.table()), source.isPostgres());
   }

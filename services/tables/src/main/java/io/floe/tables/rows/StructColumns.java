@@ -70,6 +70,14 @@ final class StructColumns {
     if (former.isEmpty()) {
       return;
     }
+    // A former name can be a column's stem.
+    fields.forEach(
+        field -> {
+          Integer column = former.get(ColumnNames.hashed(field.name()));
+          if (column != null) {
+            former.putIfAbsent(field.name(), column);
+          }
+        });
     Set<String> claimed = new HashSet<>();
     fields.stream()
         .filter(field -> !former.containsKey(field.name()))

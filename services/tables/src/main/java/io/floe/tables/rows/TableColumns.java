@@ -65,8 +65,12 @@ public final class TableColumns {
     return new TableColumns(replaced().withNamesHandedOver(), lastColumnId, history);
   }
 
-  /// Whether Floe has renamed a column, or will. Otherwise another engine did.
+  /// Whether Floe has renamed a column, or will. Otherwise another engine has renamed or dropped
+  /// it.
   boolean hasRenamed(int column) {
+    if (schema.findField(column) == null) {
+      return false;
+    }
     return history.formerNames().stream().anyMatch(each -> each.column() == column)
         || history.replacements().stream()
             .anyMatch(each -> each.column() == column || each.by() == column);

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// at a time, because old producers keep running, so their column has the type that holds them all.
 ///
 /// @param age null unless the fields are a source table's columns
-/// @param mayReplace false while old records are converted again
+/// @param mayReplace false while old records are converted again, when no existing column is
+///   replaced
 record TypeChanges(ColumnHistory.Draft history, SourceTable.@Nullable Age age, boolean mayReplace) {
   /// The positions of those of a field's columns that may take its values, best first.
   List<Integer> candidates(Iterable<Integer> positions, List<NestedField> columns) {
@@ -64,10 +65,7 @@ record TypeChanges(ColumnHistory.Draft history, SourceTable.@Nullable Age age, b
 
   /// Relates a column that was added for a field to the one that had all its values so far.
   void added(int position, int whole, List<NestedField> columns) {
-    if (!mayReplace) {
-      return;
-    }
-    if (age == null && !widen(whole, position, columns)) {
+    if (age == null && mayReplace && !widen(whole, position, columns)) {
       widen(position, whole, columns);
     }
     NestedField added = columns.get(position);
@@ -76,16 +74,19 @@ record TypeChanges(ColumnHistory.Draft history, SourceTable.@Nullable Age age, b
       replace(old, added, altered.since());
     } else if (age != null || Casts.holds(old.type(), added.type())) {
       replace(added, old, Moment.FIRST);
-    } else if (Casts.holds(added.type(), old.type())) {
+    } else if (mayReplace && Casts.holds(added.type(), old.type())) {
       replace(old, added, Moment.FIRST);
     }
   }
 
-  /// Widens a replacement with the column that it replaces.
-  void kept(int position, int whole, List<NestedField> columns) {
+  /// Widens the replacements with a column whose values pass through them.
+  void kept(int position, List<NestedField> columns) {
     int next = successor(columns.get(position), columns);
     if (next >= 0 && age == null && mayReplace) {
-      widen(whole, position, columns);
+      for (int i = 0; next >= 0 && i < history.replacements.size(); i++) {
+        widen(next, position, columns);
+        next = successor(columns.get(next), columns);
+      }
     } else if (next >= 0) {
       warnIfUnpredictable(columns.get(position), columns.get(next));
     }

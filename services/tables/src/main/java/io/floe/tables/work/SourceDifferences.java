@@ -67,7 +67,8 @@ final class SourceDifferences {
     if (update != null && origin.millis() >= update.millis() && isLive.getAsBoolean()) {
       warnings = warnings.plus(origin.next(), OVERTAKEN);
     }
-    if (hasWarnings() && isLive.getAsBoolean()) {
+    // No snapshot replaces a row without a key.
+    if (key != null && hasWarnings() && isLive.getAsBoolean()) {
       live(origin);
     }
   }

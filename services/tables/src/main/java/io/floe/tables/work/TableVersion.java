@@ -56,7 +56,8 @@ final class TableVersion implements AutoCloseable {
     this.isMaintained = isMaintained;
     base = loaded.metadata();
     TableLayout.require(record, base);
-    checkpoint = Checkpoint.of(record, base);
+    Checkpoint stored = Checkpoint.of(record, base);
+    checkpoint = stored.with(stored.order(), stored.warnings().plusLast(base));
     io = new WarehouseIo(context.warehouse());
     TableLayout.requireFiles(record, base, io);
     parquet = new ParquetFiles(base, io);

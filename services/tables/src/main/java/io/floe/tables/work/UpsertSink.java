@@ -183,7 +183,7 @@ final class UpsertSink extends RowSink {
       }
     }
     if (differences.hasWarnings()) {
-      Stream.concat(latest.values().stream(), keyless.stream())
+      latest.values().stream()
           .filter(this::isLive)
           .forEach(change -> differences.live(change.origin()));
     }

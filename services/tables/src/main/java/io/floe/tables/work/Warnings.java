@@ -1,11 +1,13 @@
 package io.floe.tables.work;
 
+import io.floe.tables.catalog.TableLayout;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.apache.iceberg.TableMetadata;
 
 /// How the older rows of a keyed table may differ from its source. A warning lasts until every row
 /// that it concerns has been replaced or deleted.
@@ -45,6 +47,20 @@ record Warnings(List<Warning> all) {
     byText.merge(added.text(), added, (old, _) -> until.supersedes(old.until()) ? added : old);
     return new Warnings(
         byText.values().stream().skip(Math.max(0, byText.size() - COUNT_MAX)).toList());
+  }
+
+  /// With those of the table's last commit. A rollback loses them, and the events that are read
+  /// again do not repeat the `ALTER`.
+  Warnings plusLast(TableMetadata table) {
+    Warnings both = this;
+    try {
+      for (Warning each : parse(table.property(PROPERTY, "")).all()) {
+        both = both.plus(each.until(), each.text());
+      }
+    } catch (NumberFormatException _) {
+      throw TableLayout.changed("its floe.* properties were changed");
+    }
+    return both;
   }
 
   Warnings retain(Predicate<Warning> isNeeded) {

@@ -124,6 +124,17 @@ final class WholeColumnsTest {
   }
 
   @Test
+  void aWiderNumberPassesEveryReplacedColumn() {
+    for (String type : List.of("int", "5.2", "double")) {
+      table.add(table.avro("n " + decimal(type)), "{'n':1}");
+    }
+    table.nextRound(table.converter.columns().converted().schema(), 100);
+
+    assertThat(table.get(table.add(table.avro("n long"), "{'n':1000000000000}"), "n"))
+        .isEqualTo(1e12);
+  }
+
+  @Test
   void convertsNumbersInListsAndNestedStructs() {
     String properties =
         "'l':{'type':'array','items':{'type':'X'}},'s':{'type':'array','items':{'type':'object','properties':{'n':{'type':'X'}}}}";
@@ -156,6 +167,17 @@ final class WholeColumnsTest {
     assertThat(table.converter.columns().replaced().splitNames()).containsExactly("n__string");
   }
 
+  @Test
+  void followsChangeEventsWithoutAnyTime() {
+    TestTable source = new TestTable(TableMode.DEBEZIUM);
+    for (String type : List.of("int", "string")) {
+      int id = source.avro("op string", "after " + TestTable.record("V", "n " + type));
+      String event = "{'op':'c','after':{'n':%s}}".formatted(type.equals("int") ? "1" : "'x'");
+      assertThat(source.add(-1, new byte[1], source.encode(id, event), List.of()).warnings())
+          .isEmpty();
+    }
+  }
+
   /// Tables store this text.
   @Test
   void theHistoryKeepsItsFormat() {
@@ -180,7 +202,7 @@ final class WholeColumnsTest {
 'replacements':[{'column':12,'by':15,'at':NOW}],'source':{'versions':[\
 {'signature':-1210802552881989810,'since':NOW,'source':'..'},\
 {'signature':-6668429076302187812,'since':NOW,'source':'..'}],\
-'columns':[{'column':12,'since':NOW,'impliesValue':false},\
+'columns':[{'column':15,'since':NOW,'impliesValue':false},\
 {'column':13,'since':NOW,'impliesValue':false}],\
 'dropped':[{'column':14,'at':NOW}],'readUntil':NOW}}\
 """

@@ -145,6 +145,30 @@ final class ExternalCatalogTest {
   }
 
   @Test
+  void aRollbackKeepsWarningsAndConvertedColumns() throws Exception {
+    stop();
+    start("debezium");
+    MemorySource source = new MemorySource(topic);
+    source.columns("a int32", "z int32");
+    source.put(1, 1, 0);
+    topic.drain();
+    long first = foreign().currentSnapshot().snapshotId();
+    source.columns("b string", "z int32", "c int32=5");
+    source.put(2, "two", 0, 5);
+    topic.drain();
+    foreign().manageSnapshots().rollbackTo(first).commit();
+
+    topic.drain();
+
+    assertThat(topic.rows("b", "c")).containsExactly("1@null", "two@5");
+    assertThat(topic.verify()).isEmpty();
+    assertThat(topic.worker.committed().contents().warnings())
+        .singleElement()
+        .asString()
+        .contains("column c was added with a default");
+  }
+
+  @Test
   void rowsThatAnotherEngineDeletedAreNotMergedBack() {
     topic.commitEach("a", "b");
     DeleteFile deletes =

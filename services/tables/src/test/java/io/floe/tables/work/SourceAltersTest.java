@@ -10,8 +10,10 @@ import io.floe.tables.host.TableHost;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.iceberg.SnapshotUpdate;
+import org.apache.iceberg.UpdateSchema;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,7 +86,10 @@ final class SourceAltersTest {
           Date           | 1       | MicroTimestamp | 5       | 86400000000 | 5           | false
           10.4           | 1.2350  | 8.2            | 3       | 1.24        | 3.00        | true
           string         | ' 042'  | int32          | 3       | 42          | 3           | true
+          string         | '1970-01-01 01:00:02+01' | ZonedTimestamp | '1970-01-01T00:00:01Z' | 2000000 | 1000000 | true
           string         | 'many'  | int32          | 3       | null        | 3           | true
+          string         | '1e99999999' | int32     | 3       | null        | 3           | true
+          10.4           | 100     | 4.2            | 3       | null        | 3.00        | true
           int32          | 1       | boolean        | false   | true        | false       | true
           MicroTimestamp | 5       | ZonedTimestamp | '1970-01-01T00:00:01Z' | 5 | 1000000 | true
           """)
@@ -250,9 +255,9 @@ final class SourceAltersTest {
 
   @Test
   void aPartitionThatWasUnreadableBringsOldEventsToTheirColumns() {
-    source.columns("a int32", "note string");
-    source.put(0, 0, "dropped");
-    source.put(1, 1, "late");
+    source.columns("a int32", "note int32");
+    source.put(0, 0, 7);
+    source.put(1, 1, 8);
     topic.obstacles.put(1, new TableHost.Unavailable("down"));
     source.columns("a string");
     source.put(3, "three");
@@ -338,6 +343,100 @@ final class SourceAltersTest {
     topic.drain();
 
     assertThat(warnings()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "postgresql, b int32;x int32;c 12.2",
+    "postgresql, a int32;b 12.2",
+    "mysql, b int32;a int32"
+  })
+  void warnsOfAColumnThatMayHaveTakenAnotherOnesName(String connector, String altered) {
+    source.connector = connector;
+    source.columns("a int32", "b int32", "c 12.2");
+    source.put(1, 1, 2, 3);
+    source.columns(altered.split(";", -1));
+    source.put(2, 1, 2);
+
+    assertWarns("older rows may have wrong values");
+  }
+
+  @Test
+  void aNameInAnotherCaseLeavesNoOldColumnThatEnginesWouldRead() {
+    source.columns("Note string", "Last string");
+    source.put(1, "dropped", "kept");
+    source.columns("last string");
+    source.put(2, "b");
+    source.columns("last string", "note string");
+    source.put(3, "c", "new");
+
+    assertRows("last note", "1@kept@null", "2@b@null", "3@c@new");
+  }
+
+  @Test
+  void aColumnWithAHashedNameIsRenamed() {
+    source.columns("_offset int32", "z int32");
+    source.put(1, 1, 0);
+    source.columns("place int32", "z int32");
+    source.put(2, 2, 0);
+
+    assertEqual("place", "1@1", "2@2");
+  }
+
+  @Test
+  void followsChangesAfterASnapshotWhoseTimeIsHoursAhead() {
+    source.sourceMillis = 8 * 3_600_000;
+    source.columns("a int32");
+    source.send(0, List.of(0), "r", source.row(0, 1));
+    source.sourceMillis = 6_000;
+    source.columns("a string");
+    source.put(1, "x");
+
+    assertEqual("a", "0@1", "1@x");
+  }
+
+  @Test
+  void aRowWithoutAKeyDoesNotKeepAWarning() {
+    topic.append(0, 1, null, "bad");
+    source.put(0);
+    topic.drain();
+    source.columns("a int32=5");
+    source.put(0, 5);
+
+    assertEqual("a", "null@null", "0@5");
+  }
+
+  private void alterTable(Consumer<UpdateSchema> change) {
+    topic.drain();
+    try (TableVersion table = topic.load()) {
+      UpdateSchema update = table.updates().updateSchema();
+      change.accept(update);
+      update.commit();
+      table.commit(table.updates().newAppend(), table.checkpoint);
+    }
+  }
+
+  @Test
+  void anotherEngineMayDropAReplacedColumn() {
+    source.columns("price int32");
+    source.put(1, 1);
+    source.columns("price string");
+    source.put(2, "two");
+    alterTable(update -> update.deleteColumn("price__int"));
+    source.columns("price string", "note string");
+    source.put(3, "three", "x");
+
+    assertEqual("price", "1@1", "2@two", "3@three");
+  }
+
+  @Test
+  void aColumnThatAnotherEngineRenamesIsNoChangeOfTheSource() {
+    source.columns("a int32");
+    source.put(1, 1);
+    alterTable(update -> update.renameColumn("a", "archived"));
+    source.put(1, 2);
+
+    assertEqual("a", "1@2");
   }
 
   @Test
