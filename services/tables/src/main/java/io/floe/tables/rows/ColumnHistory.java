@@ -63,6 +63,7 @@ record ColumnHistory(
 
     void add(FormerName name) {
       if (formerNames.size() < ENTRIES_MAX
+          && !formerNames.contains(name)
           && Math.max(name.owner().length(), name.name().length()) <= CHARS_MAX) {
         formerNames.add(name);
       }

@@ -85,6 +85,9 @@ final class DeclaredRenames implements FieldMatcher {
       rename(stem, stem, known.column(), field, columns, claimed);
     } else {
       columns.direct(field.name(), known.column());
+      // A later schema may give the number to another field.
+      Moment until = new Moment(schemaId, 1);
+      history.add(new FormerName(known.column(), known.owner(), field.name(), until));
     }
   }
 

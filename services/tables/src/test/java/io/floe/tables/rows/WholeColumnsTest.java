@@ -75,6 +75,17 @@ final class WholeColumnsTest {
   }
 
   @Test
+  void anOldNameKeepsItsColumnWhenItsNumberIsUsedAgain() {
+    int old = ticket("string owner = 1;");
+    table.add(ticket("string team = 1;"), "{'team':'t'}");
+    table.add(old, "{'owner':'t'}");
+    table.add(ticket("bool isOpen = 1;"), "{'isOpen':true}");
+    table.add(old, "{'owner':'t'}");
+
+    assertThat(table.rows()).containsOnly("(team=t)", "(isOpen=true)");
+  }
+
+  @Test
   void aNumberOfAnotherMessageOrTypeIsAnotherField() {
     table.add(ticket("string owner = 1;"), "{'owner':'a'}");
     table.add(table.proto("message Refund { string reason = 1; }"), "{'reason':'b'}");

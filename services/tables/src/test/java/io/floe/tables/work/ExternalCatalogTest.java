@@ -168,9 +168,7 @@ final class ExternalCatalogTest {
         .contains("column c was added with a default");
   }
 
-  @Test
-  void rowsThatAnotherEngineDeletedAreNotMergedBack() {
-    topic.commitEach("a", "b");
+  private void deleteByEquality() {
     DeleteFile deletes =
         FileMetadata.deleteFileBuilder(foreign().spec())
             .ofEqualityDeletes(2)
@@ -180,8 +178,32 @@ final class ExternalCatalogTest {
             .withFileSizeInBytes(1)
             .build();
     foreign().newRowDelta().addDeletes(deletes).commit();
+  }
+
+  @Test
+  void rowsThatAnotherEngineDeletedAreNotMergedBack() {
+    topic.commitEach("a", "b");
+    deleteByEquality();
 
     assertThat(topic.worker.maintain()).isFalse();
+  }
+
+  @Test
+  void aConversionWaitsForAFileWithAnotherEnginesDeletes() {
+    String value =
+        """
+        {"schema":{"type":"struct","fields":[{"field":"n","type":"%s"}]},"payload":{"n":5}}""";
+    topic.append(0, 1, "a", value.formatted("int32"));
+    topic.drain();
+    deleteByEquality();
+    topic.append(0, 1, "b", value.formatted("double"));
+
+    assertThat(topic.drain()).isLessThan(5);
+    assertThat(topic.record().offset(0)).isEqualTo(2);
+    assertThat(topic.worker.committed().contents().warnings())
+        .singleElement()
+        .asString()
+        .contains("converted: n;");
   }
 
   @ParameterizedTest
