@@ -396,6 +396,17 @@ final class SourceAltersTest {
   }
 
   @Test
+  void aWarningLastsWhileOlderRecordsAreUnread() {
+    source.put(0);
+    source.put(1);
+    topic.obstacles.put(1, new TableHost.Unavailable("down"));
+    source.columns("a int32=5");
+    source.put(0, 5);
+
+    assertWarns("column a was added with a default");
+  }
+
+  @Test
   void aRowWithoutAKeyDoesNotKeepAWarning() {
     topic.append(0, 1, null, "bad");
     source.put(0);
