@@ -145,8 +145,30 @@ final class ExternalCatalogTest {
   }
 
   @Test
-  void rowsThatAnotherEngineDeletedAreNotMergedBack() {
-    topic.commitEach("a", "b");
+  void aRollbackKeepsWarningsAndConvertedColumns() throws Exception {
+    stop();
+    start("debezium");
+    MemorySource source = new MemorySource(topic);
+    source.columns("a int32", "z int32");
+    source.put(1, 1, 0);
+    topic.drain();
+    long first = foreign().currentSnapshot().snapshotId();
+    source.columns("b string", "z int32", "c int32=5");
+    source.put(2, "two", 0, 5);
+    topic.drain();
+    foreign().manageSnapshots().rollbackTo(first).commit();
+
+    topic.drain();
+
+    assertThat(topic.rows("b", "c")).containsExactly("1@null", "two@5");
+    assertThat(topic.verify()).isEmpty();
+    assertThat(topic.worker.committed().contents().warnings())
+        .singleElement()
+        .asString()
+        .contains("column c was added with a default");
+  }
+
+  private void deleteByEquality() {
     DeleteFile deletes =
         FileMetadata.deleteFileBuilder(foreign().spec())
             .ofEqualityDeletes(2)
@@ -156,8 +178,32 @@ final class ExternalCatalogTest {
             .withFileSizeInBytes(1)
             .build();
     foreign().newRowDelta().addDeletes(deletes).commit();
+  }
+
+  @Test
+  void rowsThatAnotherEngineDeletedAreNotMergedBack() {
+    topic.commitEach("a", "b");
+    deleteByEquality();
 
     assertThat(topic.worker.maintain()).isFalse();
+  }
+
+  @Test
+  void aConversionWaitsForAFileWithAnotherEnginesDeletes() {
+    String value =
+        """
+        {"schema":{"type":"struct","fields":[{"field":"n","type":"%s"}]},"payload":{"n":5}}""";
+    topic.append(0, 1, "a", value.formatted("int32"));
+    topic.drain();
+    deleteByEquality();
+    topic.append(0, 1, "b", value.formatted("double"));
+
+    assertThat(topic.drain()).isLessThan(5);
+    assertThat(topic.record().offset(0)).isEqualTo(2);
+    assertThat(topic.worker.committed().contents().warnings())
+        .singleElement()
+        .asString()
+        .contains("converted: n;");
   }
 
   @ParameterizedTest
