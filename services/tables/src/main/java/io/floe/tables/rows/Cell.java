@@ -86,6 +86,15 @@ interface Cell {
     };
   }
 
+  /// Like [#withoutColumn], for a field that has a column of another type.
+  static Cell misfit(Shape shape) {
+    Cell rest = withoutColumn(shape);
+    return (value, context) -> {
+      context.hasMisfit = true;
+      return rest.convert(value, context);
+    };
+  }
+
   static Cell list(Cell element) {
     return element.equals(SAME)
         ? SAME

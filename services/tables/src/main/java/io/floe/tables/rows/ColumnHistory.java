@@ -27,7 +27,8 @@ record ColumnHistory(
   /// @param owner the field's record or message; empty for a source table's column
   record FormerName(int column, String owner, String name, Moment until) {}
 
-  /// The latest schema in which the column belonged to this Protobuf field.
+  /// The latest schema in which the column belonged to this Protobuf field. For Avro the number is
+  /// 0, and the entry only says that the record has used the column.
   record FieldNumber(int column, String owner, int number, int schemaId) {}
 
   /// The column `by` has the values of another one, converted to its type.

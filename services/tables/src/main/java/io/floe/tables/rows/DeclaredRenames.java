@@ -29,8 +29,9 @@ final class DeclaredRenames implements FieldMatcher {
   private final Map<Integer, FieldNumber> numbers = new HashMap<>();
 
   private final Set<String> knownNames = new HashSet<>();
+  private final Set<Integer> used = new HashSet<>();
 
-  /// The stems that also belong to a field of another message, whose name must stay.
+  /// The stems that also belong to a field of another record or message, whose name must stay.
   private final Set<String> shared = new HashSet<>();
 
   DeclaredRenames(
@@ -55,7 +56,7 @@ final class DeclaredRenames implements FieldMatcher {
       if (columns.first(columns.stem(field.name())) == null) {
         followNumber(field, columns, claimed);
       }
-      if (columns.first(columns.stem(field.name())) == null && mayRename) {
+      if (columns.first(columns.stem(field.name())) == null) {
         followAliases(field, columns, claimed);
       }
     }
@@ -66,6 +67,7 @@ final class DeclaredRenames implements FieldMatcher {
       String stem = columns.stemOf(each.column());
       if (stem != null && each.owner().equals(owner)) {
         numbers.put(each.number(), each);
+        used.add(each.column());
       } else if (stem != null) {
         shared.add(stem);
       }
@@ -76,7 +78,8 @@ final class DeclaredRenames implements FieldMatcher {
   }
 
   private void followNumber(Shape.Field field, StructColumns columns, Set<String> claimed) {
-    FieldNumber known = numbers.get(field.declaration().number());
+    int number = field.declaration().number();
+    FieldNumber known = number == 0 ? null : numbers.get(number);
     String stem = known == null ? null : columns.stemOf(known.column());
     if (known == null || stem == null || !hasType(field, stem, columns) || !claimed.add(stem)) {
       return;
@@ -109,7 +112,13 @@ final class DeclaredRenames implements FieldMatcher {
         .ifPresent(
             alias -> {
               String stem = columns.stem(alias);
-              rename(stem, alias, id(columns.first(stem)), field, columns, claimed);
+              int column = id(columns.first(stem));
+              if (mayRename && !shared.contains(stem)) {
+                rename(stem, alias, column, field, columns, claimed);
+              } else {
+                claimed.add(stem);
+                columns.direct(field.name(), column);
+              }
             });
   }
 
@@ -145,6 +154,8 @@ final class DeclaredRenames implements FieldMatcher {
     if (declared.number() > 0 && (known == null || known.schemaId() < schemaId)) {
       history.numbers.remove(known);
       history.add(new FieldNumber(column, declared.owner(), declared.number(), schemaId));
+    } else if (declared.number() == 0 && !declared.owner().isEmpty() && used.add(column)) {
+      history.add(new FieldNumber(column, declared.owner(), 0, schemaId));
     }
   }
 }

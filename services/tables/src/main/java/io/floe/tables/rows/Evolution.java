@@ -152,7 +152,8 @@ final class Evolution {
       }
       // Two fields have one stem only if their hashes collide.
       if (!stems.add(stem) || (position < 0 && room <= 0)) {
-        cells.add(Cell.withoutColumn(field.shape()));
+        boolean hasColumn = names.positions(stem).iterator().hasNext();
+        cells.add(hasColumn ? Cell.misfit(field.shape()) : Cell.withoutColumn(field.shape()));
         continue;
       }
       int whole = changes.whole(names.positions(stem), columns);

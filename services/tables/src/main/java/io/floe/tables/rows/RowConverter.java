@@ -49,7 +49,9 @@ public final class RowConverter {
   /// A column is renamed, or the stored rows need a conversion.
   ///
   /// @param warnings see [Row]
-  public record Restructuring(TableColumns columns, List<String> warnings) implements Change {}
+  /// @param eventMicros see [Row]
+  public record Restructuring(TableColumns columns, List<String> warnings, long eventMicros)
+      implements Change {}
 
   /// @param signature see [SourceTable#signature]
   private record Plans(long signature, Map<Moment, Evolution.Plan> byVersion) {}
@@ -276,7 +278,7 @@ public final class RowConverter {
       if ((isAltered || plan.isRestructuring())
           && !accepts.test(
               plan.isRestructuring()
-                  ? new Restructuring(plan.columns(), plan.warnings())
+                  ? new Restructuring(plan.columns(), plan.warnings(), eventMicros)
                   : new Altered())) {
         return empty(Row.Kind.DEFERRED);
       }

@@ -233,7 +233,8 @@ final class Round {
     restructuring = needed;
     if (sink instanceof UpsertSink keyed) {
       keyed.differences.warn(
-          new Origin(partition, record.offset(), record.timestamp(), 0), needed.warnings());
+          new Origin(partition, record.offset(), record.timestamp(), needed.eventMicros()),
+          needed.warnings());
     }
     return false;
   }

@@ -4,11 +4,13 @@ import io.floe.tables.rows.KeyColumns;
 import io.floe.tables.rows.Row;
 import io.floe.tables.rows.RowConverter;
 import io.floe.tables.rows.RowKey;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Raises and ends the [Warnings] of a keyed table during one round.
@@ -16,6 +18,7 @@ final class SourceDifferences {
   private static final String OVERTAKEN =
       "the change of a primary key arrived before an update of its row, so a large value may be outdated; snapshot the source table again, and set REPLICA IDENTITY FULL on it";
 
+  private final TableVersion table;
   private final RowConverter converter;
   private Warnings warnings;
   private @Nullable KeyColumns keyColumns;
@@ -24,14 +27,15 @@ final class SourceDifferences {
   /// By a row's new key, the update that preceded the deletion of its old one in this round.
   private final Map<RowKey, Origin> updatesBeforeRekeying = new HashMap<>();
 
-  /// For each partition, the live rows with the least offset and with the least timestamp.
-  private final Map<Integer, Origin> firstRows = new HashMap<>();
+  /// The texts of the warnings that concern a live row.
+  private final Set<String> needed = new HashSet<>();
 
-  private final Map<Integer, Origin> oldestRows = new HashMap<>();
+  private final Map<Origin, EarlierRows> earlierRows = new HashMap<>();
 
-  SourceDifferences(Warnings warnings, RowConverter converter) {
-    this.warnings = warnings;
+  SourceDifferences(TableVersion table, RowConverter converter) {
+    this.table = table;
     this.converter = converter;
+    warnings = table.checkpoint.warnings();
   }
 
   void add(Origin origin, Row row, @Nullable RowKey key) {
@@ -68,8 +72,13 @@ final class SourceDifferences {
       warnings = warnings.plus(origin.next(), OVERTAKEN);
     }
     // No snapshot replaces a row without a key.
-    if (key != null && hasWarnings() && isLive.getAsBoolean()) {
-      live(origin);
+    if (key != null && hasWarnings()) {
+      keep(
+          until ->
+              isLive.getAsBoolean()
+                  && earlierRows
+                      .computeIfAbsent(until, _ -> new EarlierRows(table, until))
+                      .contains(origin));
     }
   }
 
@@ -88,10 +97,17 @@ final class SourceDifferences {
                 .formatted(earlier, keyColumns));
   }
 
-  /// Notes a row that the table has after this round.
+  /// Notes a row that this round adds.
   void live(Origin row) {
-    firstRows.merge(row.partition(), row, (old, _) -> old.offset() <= row.offset() ? old : row);
-    oldestRows.merge(row.partition(), row, (old, _) -> old.millis() <= row.millis() ? old : row);
+    keep(until -> until.truncates(row));
+  }
+
+  private void keep(Predicate<Origin> concernsRow) {
+    for (Warnings.Warning each : warnings.all()) {
+      if (!needed.contains(each.text()) && concernsRow.test(each.until())) {
+        needed.add(each.text());
+      }
+    }
   }
 
   boolean hasWarnings() {
@@ -100,11 +116,7 @@ final class SourceDifferences {
 
   /// @param unreadMillis the timestamp from which on records are unread
   Warnings remaining(long unreadMillis) {
-    List<Origin> rows = new ArrayList<>(firstRows.values());
-    rows.addAll(oldestRows.values());
     return warnings.retain(
-        each ->
-            unreadMillis <= each.until().millis()
-                || rows.stream().anyMatch(each.until()::supersedes));
+        each -> unreadMillis <= each.until().millis() || needed.contains(each.text()));
   }
 }

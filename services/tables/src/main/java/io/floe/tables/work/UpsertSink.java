@@ -54,7 +54,7 @@ final class UpsertSink extends RowSink {
 
   UpsertSink(TableVersion table) {
     super(table);
-    differences = new SourceDifferences(table.checkpoint.warnings(), converter);
+    differences = new SourceDifferences(table, converter);
     keys = table.context.keys(table.record);
     timestampColumn = Columns.position(Columns.TIMESTAMP, table.base.schema());
     truncation = table.checkpoint.order().truncation();
@@ -169,13 +169,13 @@ final class UpsertSink extends RowSink {
       delta.validateFromSnapshot(table.base.currentSnapshot().snapshotId());
     }
     Origin last = truncation;
-    Truncation fresh = null;
+    EarlierRows fresh = null;
     if (last != null) {
       Stream.concat(latest.values().stream(), keyless.stream())
           .filter(change -> last.truncates(change.origin()))
           .forEach(this::discard);
       boolean isApplied = last.equals(table.checkpoint.order().truncation());
-      fresh = isApplied ? null : new Truncation(table, last);
+      fresh = isApplied ? null : new EarlierRows(table, last);
     }
     if (!latest.isEmpty() || fresh != null || differences.hasWarnings()) {
       for (LiveFile file : table.files()) {
@@ -264,11 +264,11 @@ final class UpsertSink extends RowSink {
   /// Compares the rows of an earlier round with this round's changes.
   private final class StoredFile {
     private final LiveFile file;
-    private final @Nullable Truncation fresh;
+    private final @Nullable EarlierRows fresh;
     private final BitSet deleted = new BitSet();
     private @Nullable BitSet before;
 
-    StoredFile(LiveFile file, @Nullable Truncation fresh) {
+    StoredFile(LiveFile file, @Nullable EarlierRows fresh) {
       this.file = file;
       this.fresh = fresh;
     }
@@ -301,7 +301,7 @@ final class UpsertSink extends RowSink {
 
     private void supersede(@Nullable Change change, Origin origin, int position) {
       if ((change != null && change.origin().supersedes(origin))
-          || (fresh != null && fresh.removes(origin))) {
+          || (fresh != null && fresh.contains(origin))) {
         deleted.set(position);
       } else if (change != null) {
         discard(change);

@@ -20,7 +20,7 @@ record Warnings(List<Warning> all) {
   /// Every snapshot repeats them. An older one concerns a part of a newer one's rows.
   private static final int COUNT_MAX = 8;
 
-  /// @param until it concerns the rows that this change would supersede
+  /// @param until it concerns the rows before this change
   /// @param text one line
   record Warning(Origin until, String text) {}
 

@@ -103,6 +103,16 @@ final class WholeColumnsTest {
     assertThat(table.rows()).containsExactly("(owner=a)", "(owner=b)", "(owner=c)");
   }
 
+  @Test
+  void aColumnOfTwoAvroRecordsKeepsItsName() {
+    table.add(table.avro("owner string"), "{'owner':'a'}");
+    String refund = TestTable.record("Refund", "owner string");
+    table.add(table.register(TestTable.SUBJECT, SchemaFormat.AVRO, refund), "{'owner':'b'}");
+    table.add(table.avro("team 'string','aliases':['owner']"), "{'team':'c'}");
+
+    assertThat(table.rows()).containsExactly("(owner=a)", "(owner=b)", "(owner=c)");
+  }
+
   private static String decimal(String type) {
     String[] parts = type.split("\\.", -1);
     return parts.length == 1
@@ -187,6 +197,14 @@ final class WholeColumnsTest {
       assertThat(source.add(-1, new byte[1], source.encode(id, event), List.of()).warnings())
           .isEmpty();
     }
+  }
+
+  @Test
+  void anotherTypeInAFullTableMakesAnInexactRow() {
+    table.add(
+        table.json(TestTable.repeat(1_000, i -> "'f" + i + "':{'type':'integer'}", ",")), "{}");
+
+    assertThat(table.add(table.json("'f0':{'type':'number'}"), "{'f0':0.5}").hasMisfit()).isTrue();
   }
 
   /// Tables store this text.

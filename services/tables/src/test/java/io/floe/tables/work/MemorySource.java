@@ -16,6 +16,9 @@ final class MemorySource {
   /// The time of the next change in the source.
   long sourceMillis = 1_000;
 
+  /// Between the timestamps of two records.
+  long stepMillis = 1;
+
   private final MemoryTopic topic;
   private long millis = 5_000;
   private List<String> columns = List.of();
@@ -55,9 +58,11 @@ final class MemorySource {
                 fields(Stream.concat(Stream.of("id int32!"), columns.stream())),
                 fields(Stream.of("connector string", "table string", "ts_ms int64")),
                 fields(Stream.of("op string", "ts_us int64")));
+    millis += stepMillis;
     String event =
         "{'after':%s,'source':{'connector':'%s','table':'%s','ts_ms':%d},'op':'%s','ts_us':%d}"
-            .formatted(after, connector, table, sourceMillis++, op, ++millis * 1_000);
+            .formatted(
+                after, connector, table, sourceMillis++, op, millis * 1_000 + sourceMillis % 1_000);
     topic
         .log(partition)
         .add(

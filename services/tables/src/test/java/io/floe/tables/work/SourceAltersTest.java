@@ -451,6 +451,23 @@ final class SourceAltersTest {
   }
 
   @Test
+  void aWarningTellsTheRowsOfOneMillisecondApart() {
+    source.stepMillis = 0;
+    source.columns("a int32");
+    source.put(2, 1);
+    topic.drain();
+    source.columns("a int32", "b int32=5");
+    source.put(1, 1, 5);
+    assertWarns("column b was added");
+    source.put(0, 1, 5);
+    assertWarns("column b was added");
+
+    source.put(2, 1, 5);
+
+    assertEqual("b", "0@5", "1@5", "2@5");
+  }
+
+  @Test
   void warnsOfAColumnThatReturnsFromBeforeItsHistory() {
     source.columns("note string");
     source.put(1, "dropped");

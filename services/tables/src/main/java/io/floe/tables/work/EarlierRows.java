@@ -9,11 +9,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Decides which stored rows a truncation of the source table removes.
+/// Decides which stored rows are older than a change event, such as a truncation.
 ///
-/// A row does not store Debezium's time, so the log is asked about the rows that have the
-/// truncation's own millisecond.
-final class Truncation {
+/// A row does not store Debezium's time, so the log is asked about the rows that have the event's
+/// own millisecond.
+final class EarlierRows {
   private final TableVersion table;
   private final Origin event;
   private final RowConverter converter;
@@ -23,7 +23,7 @@ final class Truncation {
   /// By partition and offset.
   private final Map<List<Long>, Long> eventMicros = new HashMap<>();
 
-  Truncation(TableVersion table, Origin event) {
+  EarlierRows(TableVersion table, Origin event) {
     this.table = table;
     this.event = event;
     converter = table.context.converter(table.record, table.base).replaying();
@@ -31,7 +31,7 @@ final class Truncation {
     ends = table.checkpoint.offsets(0);
   }
 
-  boolean removes(Origin row) {
+  boolean contains(Origin row) {
     if (row.partition() == event.partition() || row.millis() != event.millis()) {
       return event.truncates(row);
     }
