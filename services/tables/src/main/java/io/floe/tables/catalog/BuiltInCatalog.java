@@ -36,6 +36,11 @@ public record BuiltInCatalog(Warehouse warehouse) implements TableCatalog {
         this::write);
   }
 
+  /// Writes the metadata file of a table without a snapshot, and returns its location.
+  String writeEmpty(TableRecord table) {
+    return write(load(table, "").metadata());
+  }
+
   private String write(TableMetadata next) {
     String file =
         TableFileNames.of(

@@ -16,6 +16,7 @@ import org.apache.iceberg.HasTableOperations;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableOperations;
+import org.apache.iceberg.catalog.Catalog;
 import org.apache.iceberg.catalog.SessionCatalog;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.exceptions.ForbiddenException;
@@ -23,6 +24,7 @@ import org.apache.iceberg.exceptions.NoSuchNamespaceException;
 import org.apache.iceberg.exceptions.NoSuchTableException;
 import org.apache.iceberg.exceptions.NotAuthorizedException;
 import org.apache.iceberg.exceptions.RESTException;
+import org.apache.iceberg.exceptions.ServiceUnavailableException;
 import org.apache.iceberg.rest.HTTPClient;
 import org.apache.iceberg.rest.RESTClient;
 import org.apache.iceberg.rest.RESTSessionCatalog;
@@ -111,19 +113,49 @@ final class ExternalCatalog implements TableCatalog {
     }
   }
 
+  /// Creates the table at the location in its record, which is the only one that Floe deletes
+  /// below.
+  ///
+  /// Nessie ignores the location of a table that it creates, but keeps that of a metadata file that
+  /// it registers. Either request fails if the name is taken, so workers may race.
   private TableOperations create(TableRecord table) {
-    Table created =
+    boolean isRegistered =
         call(
             catalog -> {
               createNamespace(catalog);
-              return catalog
-                  .buildTable(SESSION, id(table.name()), Columns.INITIAL)
-                  .withPartitionSpec(TableLayout.spec(table))
-                  .withLocation(table.location())
-                  .withProperties(TableLayout.properties(table))
-                  .create();
+              return choosesLocation(catalog, table);
             });
+    String file = isRegistered ? new BuiltInCatalog(warehouse).writeEmpty(table) : null;
+    Table created =
+        call(
+            catalog ->
+                file == null
+                    ? builder(catalog, table).create()
+                    : catalog.registerTable(SESSION, id(table.name()), file));
     return ((HasTableOperations) created).operations();
+  }
+
+  /// Asks by a staged creation, which is never committed. Creating the table to find out would need
+  /// a drop afterwards, and a late drop could remove the table that another worker has filled.
+  private boolean choosesLocation(RESTSessionCatalog catalog, TableRecord table) {
+    try {
+      return !TableLayout.isAt(
+          table, builder(catalog, table).createTransaction().table().location());
+    } catch (RESTException | IllegalArgumentException | UnsupportedOperationException e) {
+      if (e instanceof ServiceUnavailableException || e.getCause() instanceof IOException) {
+        throw e;
+      }
+      // Not every catalog can stage a table, and they refuse with different statuses.
+      return false;
+    }
+  }
+
+  private Catalog.TableBuilder builder(RESTSessionCatalog catalog, TableRecord table) {
+    return catalog
+        .buildTable(SESSION, id(table.name()), Columns.INITIAL)
+        .withPartitionSpec(TableLayout.spec(table))
+        .withLocation(table.location())
+        .withProperties(TableLayout.properties(table));
   }
 
   @Override

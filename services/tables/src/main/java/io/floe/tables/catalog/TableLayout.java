@@ -46,15 +46,19 @@ public final class TableLayout {
     return table.location().equals(metadata.properties().get(IDENTITY));
   }
 
+  static boolean isAt(TableRecord table, String location) {
+    return table.location().equals(location.replaceFirst("^file:/+", "file:///"));
+  }
+
   /// Errors: stops a table that Floe cannot write.
   public static void require(TableRecord table, TableMetadata metadata) {
     if (!isSameTable(table, metadata)) {
       throw changed("its catalog has another table of this name");
     }
-    if (!table.location().equals(metadata.location().replaceFirst("^file:/+", "file:///"))) {
+    if (!isAt(table, metadata.location())) {
       throw table.metadataLocation().isEmpty()
           ? TableFailures.stopped(
-              "its catalog has created it at %s instead of %s; Floe needs a catalog that accepts a table's location. Set floe.table=off and run 'floe table drop'"
+              "its catalog has created it at %s instead of %s; set floe.table=off, run 'floe table drop' and enable the table again. Floe needs a catalog that accepts a table's location, or that can stage and register a table"
                   .formatted(metadata.location(), table.location()))
           : changed("its catalog has moved it to " + metadata.location());
     }

@@ -420,9 +420,7 @@ final class ExternalCatalogTest {
     assertThat(foreign().location()).startsWith(start).isEqualTo(topic.record().location());
 
     topic.worker.sweep();
-    topic.edit(draft -> draft.removeTopic(topic.state.topic(MemoryTopic.NAME)));
-    topic.apply(new TableChange.BeginDrop(MemoryTopic.NAME, topic.record().version()));
-    topic.worker.finishDrop();
+    drop();
 
     assertThat(topic.stored("")).singleElement().asString().contains("neighbour");
   }
@@ -436,19 +434,100 @@ final class ExternalCatalogTest {
         .startsWith("s3://lake/u-");
   }
 
-  @Test
-  void aCatalogThatChoosesTheLocationItselfIsNamed() {
-    server.fault = Fault.REFUSES_COMMITS;
-    server.backend.createNamespace(ID.namespace());
-    assertThatThrownBy(topic::drain).hasMessageContaining("catalog lake at");
-    server.fault = Fault.NONE;
-    server
-        .backend
-        .buildTable(ID, Columns.INITIAL)
-        .withProperty("floe.location", topic.record().location())
-        .create();
+  @ParameterizedTest
+  @ValueSource(strings = {"append", "upsert"})
+  void aCatalogThatChoosesLocationsRegistersTheTableAtFloes(String mode) throws Exception {
+    stop();
+    start(mode);
+    server.choosesLocations = true;
+    topic.commitEach("a", "b", "c");
+    topic.skewMillis = MemoryTopic.DAY;
+    topic.maintain();
+    topic.worker.sweep();
 
+    assertThat(topic.rows()).containsExactly("a@0", "b@1", "c@2");
+    assertThat(foreign().location()).isEqualTo(topic.record().location());
+
+    drop();
+    assertThat(server.backend.tableExists(ID)).isFalse();
+    assertThat(topic.stored("")).isEmpty();
+  }
+
+  @Test
+  void aLateRegistrationLeavesAnotherWorkersTable() {
+    server.choosesLocations = true;
+    topic.put(0, "a");
+    server.afterStaging =
+        () -> {
+          server.afterStaging = () -> {};
+          var _ = new TableWorker(topic.context, MemoryTopic.NAME).convert();
+        };
+    assertThatThrownBy(topic::drain).hasMessageContaining("already exists");
+
+    topic.commitEach("b");
+
+    assertThat(topic.rows()).containsExactly("a@0", "b@1");
+    assertThat(foreign().snapshots()).hasSize(2);
+  }
+
+  @Test
+  void aRegistrationWhoseResponseWasLostIsFound() {
+    server.choosesLocations = true;
+    server.afterStaging = () -> server.fault = Fault.LOSES_RESPONSES;
+    assertThatThrownBy(topic::drain).hasMessageContaining("catalog lake at");
+    assertThat(server.backend.tableExists(ID)).isTrue();
+    server.fault = Fault.NONE;
+
+    topic.commitEach("a");
+
+    assertThat(topic.rows()).containsExactly("a@0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {400, 403, 406, 500, 501})
+  void aCatalogThatCannotStageATableCreatesIt(int status) {
+    server.stagingStatus = status;
+
+    topic.commitEach("a");
+
+    assertThat(topic.rows()).containsExactly("a@0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anOutageDuringStagingCreatesNoMisplacedTable(boolean isTimeout) throws IOException {
+    profile("token=first-secret", "rest.client.socket-timeout-ms=1000");
+    server.choosesLocations = true;
+    server.afterStaging = server::hang;
+    server.stagingStatus = isTimeout ? 0 : 503;
+    assertThatThrownBy(topic::drain).hasMessageContaining("catalog lake at");
+    assertThat(server.backend.tableExists(ID)).isFalse();
+    server.afterStaging = () -> {};
+    server.stagingStatus = 0;
+    profile("token=first-secret");
+
+    topic.commitEach("a");
+
+    assertThat(topic.rows()).containsExactly("a@0");
+  }
+
+  @Test
+  void aTableAtAnotherLocationStopsAndItsDropDeletesNothingThere() {
+    server.choosesLocations = true;
+    server.stagingStatus = 406;
     assertThatThrownBy(topic::drain)
-        .hasMessageContaining("needs a catalog that accepts a table's location");
+        .hasMessageContaining("needs a catalog that accepts a table's location")
+        .matches(e -> TableFailures.isStop((TableException) e));
+
+    drop();
+
+    assertThat(server.backend.tableExists(ID)).isFalse();
+    assertThat(topic.stored("")).singleElement().asString().startsWith("default/");
+  }
+
+  private void drop() {
+    topic.edit(draft -> draft.removeTopic(topic.state.topic(MemoryTopic.NAME)));
+    topic.apply(new TableChange.BeginDrop(MemoryTopic.NAME, topic.record().version()));
+    topic.worker.finishDrop();
   }
 }

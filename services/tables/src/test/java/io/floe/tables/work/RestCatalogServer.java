@@ -14,9 +14,15 @@ import java.net.URI;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.iceberg.jdbc.JdbcCatalog;
+import org.apache.iceberg.rest.HTTPRequest;
+import org.apache.iceberg.rest.ImmutableHTTPRequest;
 import org.apache.iceberg.rest.RESTCatalogAdapter;
 import org.apache.iceberg.rest.RESTCatalogServlet;
+import org.apache.iceberg.rest.RESTResponse;
+import org.apache.iceberg.rest.requests.CreateTableRequest;
+import org.apache.iceberg.rest.responses.ErrorResponse;
 import org.eclipse.jetty.ee10.servlet.ServletContextHandler;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.handler.GracefulHandler;
@@ -40,6 +46,15 @@ final class RestCatalogServer {
   /// The status of every request until the next login; 0 while the token is valid.
   volatile int expiredStatus;
 
+  /// Whether it ignores the location of a table that it creates or stages, as Nessie does.
+  volatile boolean choosesLocations;
+
+  /// The status with which it refuses to stage a table, or 0.
+  volatile int stagingStatus;
+
+  /// Runs before the response to a staged creation.
+  volatile Runnable afterStaging = () -> {};
+
   private final CompletableFuture<Void> stopping = new CompletableFuture<>();
   private final GracefulHandler requests = new GracefulHandler();
   private final Server server =
@@ -57,10 +72,53 @@ final class RestCatalogServer {
     server.start();
   }
 
+  private final class Adapter extends RESTCatalogAdapter {
+    Adapter() {
+      super(backend);
+    }
+
+    @Override
+    protected <T extends RESTResponse> T execute(
+        HTTPRequest request,
+        Class<T> type,
+        Consumer<ErrorResponse> errors,
+        Consumer<Map<String, String>> headers) {
+      if (!(request.body() instanceof CreateTableRequest create)) {
+        return super.execute(request, type, errors, headers);
+      }
+      if (create.stageCreate() && stagingStatus != 0) {
+        errors.accept(
+            ErrorResponse.builder()
+                .responseCode(stagingStatus)
+                .withType("Refused")
+                .withMessage("not staged")
+                .build());
+        return null;
+      }
+      var body =
+          CreateTableRequest.builder()
+              .withName(create.name())
+              .withSchema(create.schema())
+              .withPartitionSpec(create.spec())
+              .setProperties(create.properties())
+              .withLocation(choosesLocations ? null : create.location());
+      HTTPRequest changed =
+          ImmutableHTTPRequest.builder()
+              .from(request)
+              .body((create.stageCreate() ? body.stageCreate() : body).build())
+              .build();
+      T response = super.execute(changed, type, errors, headers);
+      if (create.stageCreate()) {
+        afterStaging.run();
+      }
+      return response;
+    }
+  }
+
   @SuppressWarnings("serial")
   private final class Faulty extends RESTCatalogServlet {
     Faulty() {
-      super(new RESTCatalogAdapter(backend));
+      super(new Adapter());
     }
 
     @Override
@@ -79,8 +137,7 @@ final class RestCatalogServer {
                 "{\"error\":{\"code\":%d,\"type\":\"Expired\",\"message\":\"expired\"}}"
                     .formatted(expiredStatus));
       } else if (fault == Fault.HANGS) {
-        hanging.complete(null);
-        stopping.join();
+        hang();
       } else if (!("Bearer " + token).equals(login)
           && !request.getRequestURI().endsWith("/tokens")) {
         response.setStatus(401);
@@ -106,6 +163,12 @@ final class RestCatalogServer {
         super.service(request, response);
       }
     }
+  }
+
+  /// Keeps a request waiting until the server stops.
+  void hang() {
+    hanging.complete(null);
+    stopping.join();
   }
 
   URI uri() {
