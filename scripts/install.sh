@@ -225,6 +225,11 @@ ensure_pyiceberg() {
   ensure_python_packages pyiceberg pyiceberg-requirements.txt pyiceberg
 }
 
+# DuckDB with its extensions, and ClickHouse as chDB.
+ensure_engines() {
+  ensure_python_packages 'DuckDB and ClickHouse' engines-requirements.txt engines
+}
+
 # Installs Kafka clients for Go, Python and JavaScript into target/kafka-clients, where those languages are there
 # and that is allowed. Without them their tests are skipped.
 ensure_kafka_clients() {

@@ -65,4 +65,5 @@ def snapshots(properties, location, count):
 
 
 ACTIONS = {"tables": tables, "rows": rows, "snapshots": snapshots}
-print(encode(ACTIONS[sys.argv[2]](json.loads(sys.argv[1]), *sys.argv[3:])))
+if __name__ == "__main__":
+    print(encode(ACTIONS[sys.argv[2]](json.loads(sys.argv[1]), *sys.argv[3:])))

@@ -1,5 +1,6 @@
 package io.floe.multijvm;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -22,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -41,7 +43,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// pyiceberg and Spark read one node's tables from a directory, through its catalog.
+/// pyiceberg, Spark, DuckDB and ClickHouse read one node's tables from a directory, through its
+/// catalog.
 @Tag("full")
 final class TableReadersMultiJvmTest {
   private static final Path CLIENTS = Launcher.home().resolve("target/kafka-clients/python");
@@ -64,8 +67,9 @@ final class TableReadersMultiJvmTest {
   }
 
   @Test
-  void bothReadTheValuesOfEveryFormatAndOfAMergedUpsertTable() throws Exception {
+  void allReadTheValuesOfEveryFormatAndOfAMergedUpsertTable() throws Exception {
     assumeTrue(Files.exists(CLIENTS), "the Python clients are not installed");
+    assumeTrue(QueryEngine.areInstalled(), QueryEngine.MISSING);
     start();
     ObjectNode expected;
     try (InputStream rows = getClass().getResourceAsStream("/table-rows.json")) {
@@ -80,6 +84,7 @@ final class TableReadersMultiJvmTest {
             new StringSerializer(),
             new StringSerializer())) {
       writePlainJson(producer);
+      writeOrders(producer);
       expected.putArray(UPSERTS).addAll(upsertAcrossMerges(producer));
     }
 
@@ -97,6 +102,24 @@ final class TableReadersMultiJvmTest {
               .isEqualTo(expected.get(name).valueStream().toList());
           softly.assertThat(ofSpark.get(name)).as("%s in Spark", name).isEqualTo(rows);
         });
+    for (QueryEngine engine : QueryEngine.values()) {
+      QueryEngine.Results results = engine.read(directory, http, tables.keySet());
+      softly.assertThat(results.example()).as("%s", engine).isEqualTo(expected.get("orders"));
+      inOffsetOrder(results.tables())
+          .forEach(
+              (name, rows) ->
+                  softly
+                      .assertThat(rows)
+                      .as("%s in %s", name, engine)
+                      .usingElementComparator(
+                          (found, row) ->
+                              (engine == QueryEngine.CLICKHOUSE
+                                      ? isClickHouseForm(found, row)
+                                      : found.equals(row))
+                                  ? 0
+                                  : 1)
+                      .containsExactlyElementsOf(tables.get(name)));
+    }
     softly.assertAll();
     assertThat(tables.values().stream().flatMap(List::stream).filter(row -> row.has("_error")))
         .containsExactly(tables.get(PLAIN).get(2))
@@ -106,6 +129,45 @@ final class TableReadersMultiJvmTest {
           .map(row -> row.at("/_headers/0/key").asText())
           .containsExactly("", "__value_schema_id", "", "__value_schema_id");
     }
+  }
+
+  /// ClickHouse has no null list, map or struct, does not tell bytes from text, and gives every
+  /// timestamp a zone.
+  private static boolean isClickHouseForm(JsonNode found, JsonNode expected) {
+    if (expected.isMissingNode()) {
+      return found.isObject()
+          ? found.valueStream().allMatch(each -> isClickHouseForm(each, expected))
+          : found.isArray() && found.isEmpty();
+    }
+    if (found.isObject()) {
+      return expected.isObject()
+          && expected.propertyStream().allMatch(each -> found.has(each.getKey()))
+          && found
+              .propertyStream()
+              .allMatch(each -> isClickHouseForm(each.getValue(), expected.path(each.getKey())));
+    }
+    if (found.isArray()) {
+      return expected.isArray()
+          && found.size() == expected.size()
+          && IntStream.range(0, found.size())
+              .allMatch(i -> isClickHouseForm(found.get(i), expected.get(i)));
+    }
+    return found.equals(expected)
+        || found.asText().equals(expected.asText() + "Z")
+        || (found.isTextual()
+            && Base64.getEncoder()
+                .encodeToString(found.asText().getBytes(UTF_8))
+                .equals(expected.asText()));
+  }
+
+  /// The table that the guide's examples query.
+  private void writeOrders(KafkaProducer<String, String> producer) throws Exception {
+    create("orders", Map.of());
+    send(producer, "orders", null, "{'item':'tea','price':4.5}");
+    Path schema = Files.writeString(directory.resolve("orders.json"), floe("schema infer orders"));
+    floe("schema register orders-value --format json " + schema);
+    floe("topic alter orders -c floe.table=append");
+    probe("orders").awaitCurrent();
   }
 
   /// Each schema version gets its own commit, so that readers meet files with the older columns.
@@ -179,7 +241,7 @@ final class TableReadersMultiJvmTest {
   }
 
   @Test
-  void bothLogInToASecuredNodeAndSeeOnlyTheirUsersTables() throws Exception {
+  void pyicebergAndSparkLogInToASecuredNodeAndSeeOnlyTheirUsersTables() throws Exception {
     start("--secure");
     Path admin = directory.resolve("data/security/admin.properties");
     profile = Profile.load(admin);
