@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.iceberg.DataOperations;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.TableMetadata;
 
@@ -48,10 +49,12 @@ record Checkpoint(
       if (snapshot.summary().containsKey(OFFSETS)) {
         return parse(table, snapshot.summary(), metadata);
       }
-      if (snapshot.parentId() == null) {
+      Long parentId = snapshot.parentId();
+      // Nessie names no parents, but a compaction always has one.
+      if (parentId == null && !DataOperations.REPLACE.equals(snapshot.operation())) {
         break;
       }
-      Snapshot parent = metadata.snapshot(snapshot.parentId());
+      Snapshot parent = parentId == null ? null : metadata.snapshot(parentId);
       if (parent == null) {
         requireAfterLastCommit(snapshot, metadata);
         return parse(table, metadata.properties(), metadata);
@@ -103,8 +106,7 @@ record Checkpoint(
           ChangeOrder.parse(values),
           // A file of release 0.4.0 lacks these values, so its snapshots must read as 0.
           Integer.parseInt(values.getOrDefault(CONVERTED, "0")),
-          Warnings.parse(
-              values.getOrDefault(Warnings.PROPERTY, metadata.property(Warnings.PROPERTY, ""))));
+          Warnings.parse(values.getOrDefault(Warnings.PROPERTY, "")).plusLast(metadata));
     } catch (NumberFormatException _) {
       throw TableLayout.changed("its floe.* properties were changed");
     }

@@ -56,8 +56,7 @@ final class TableVersion implements AutoCloseable {
     this.isMaintained = isMaintained;
     base = loaded.metadata();
     TableLayout.require(record, base);
-    Checkpoint stored = Checkpoint.of(record, base);
-    checkpoint = stored.with(stored.order(), stored.warnings().plusLast(base));
+    checkpoint = Checkpoint.of(record, base);
     io = new WarehouseIo(context.warehouse());
     TableLayout.requireFiles(record, base, io);
     parquet = new ParquetFiles(base, io);

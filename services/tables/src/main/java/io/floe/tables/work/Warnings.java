@@ -1,6 +1,5 @@
 package io.floe.tables.work;
 
-import io.floe.tables.catalog.TableLayout;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,15 +49,11 @@ record Warnings(List<Warning> all) {
   }
 
   /// With those of the table's last commit. A rollback loses them, and the events that are read
-  /// again do not repeat the `ALTER`.
+  /// again do not repeat the `ALTER`. Errors: those of [#parse].
   Warnings plusLast(TableMetadata table) {
     Warnings both = this;
-    try {
-      for (Warning each : parse(table.property(PROPERTY, "")).all()) {
-        both = both.plus(each.until(), each.text());
-      }
-    } catch (NumberFormatException _) {
-      throw TableLayout.changed("its floe.* properties were changed");
+    for (Warning each : parse(table.property(PROPERTY, "")).all()) {
+      both = both.plus(each.until(), each.text());
     }
     return both;
   }

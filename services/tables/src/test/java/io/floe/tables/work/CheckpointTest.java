@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.iceberg.HasTableOperations;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadataParser;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,6 +56,26 @@ final class CheckpointTest {
     topic.drain();
 
     assertThat(topic.rows()).containsExactly("a@0", "b@1", "c@2");
+  }
+
+  /// As Nessie shows it.
+  private Checkpoint withoutParents() {
+    String json =
+        TableMetadataParser.toJson(((HasTableOperations) foreign()).operations().current());
+    return Checkpoint.of(
+        topic.record(),
+        TableMetadataParser.fromJson(json.replaceAll("\"parent-snapshot-id\":\\d+,", "")));
+  }
+
+  @Test
+  void onlyACompactionContinuesTheTableWithoutAParent() {
+    foreign().manageSnapshots().setCurrentSnapshot(lastCommit).commit();
+    foreign().rewriteManifests().clusterBy(_ -> 0).commit();
+    assertThat(withoutParents().offsets()).containsExactly(2L);
+
+    foreign().newAppend().commit();
+
+    assertThatThrownBy(this::withoutParents).hasMessageContaining("replaced its contents");
   }
 
   @Test
