@@ -151,6 +151,11 @@ ensure_seaweedfs() {
   ensure_conda_program weed seaweedfs seaweedfs
 }
 
+# Debian has no MySQL server. 8.4 is a release with long-term support.
+ensure_mysql() {
+  ensure_conda_program mysqld mysql mysql-server=8.4
+}
+
 # Unpacks the distribution's packages of prometheus and promtool into target/prometheus, if apt is
 # there and that is allowed. Installing them would start a system service. Without them the tests
 # of the alert rules and the dashboard are skipped.

@@ -76,7 +76,7 @@ install_shard_tools() {
   ensure_test_tools
   for tool in $(shard_values "$1" tools); do
     case $tool in
-      mkfs | faketime | helm | seaweedfs | prometheus | chromium | postgresql | pyiceberg) "ensure_$tool" || true ;;
+      mkfs | faketime | helm | seaweedfs | prometheus | chromium | postgresql | mysql | pyiceberg) "ensure_$tool" || true ;;
       c-headers | kafka-clients | python-clients) "ensure_${tool/-/_}" || true ;;
       kubernetes) "$CHECKOUT/docker/try-kubernetes" prepare 9>&- || true ;;
       *) ensure_application "$tool" || true ;;

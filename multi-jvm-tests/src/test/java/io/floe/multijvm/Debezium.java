@@ -3,6 +3,7 @@ package io.floe.multijvm;
 import static io.floe.multijvm.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.floe.actors.node.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -14,8 +15,12 @@ import java.net.http.HttpResponse;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
-/// A Kafka Connect worker with Debezium's PostgreSQL connector and the default JSON converters.
+/// A Kafka Connect worker with Debezium's connectors and the default JSON converters.
 final class Debezium implements AutoCloseable {
   enum Delivery {
     AT_LEAST_ONCE,
@@ -23,10 +28,12 @@ final class Debezium implements AutoCloseable {
   }
 
   private final String rest = "127.0.0.1:" + FreePorts.next();
+  private final String bootstrap;
   private final boolean isExactlyOnce;
   private final KafkaProgram worker;
 
   Debezium(Path directory, String bootstrap, Delivery delivery) throws IOException {
+    this.bootstrap = bootstrap;
     isExactlyOnce = delivery == Delivery.EXACTLY_ONCE;
     Path plugins = Files.createDirectory(directory.resolve("plugins"));
     Files.createSymbolicLink(plugins.resolve("debezium"), Applications.jars("debezium"));
@@ -54,33 +61,31 @@ final class Debezium implements AutoCloseable {
             config.toString());
   }
 
-  /// The plugin's own JDBC driver. Skips the calling test without the plugin.
-  static URLClassLoader driver() throws IOException {
-    Path plugin = Applications.jars("debezium");
-    try (DirectoryStream<Path> jars = Files.newDirectoryStream(plugin, "postgresql-*.jar")) {
-      return new URLClassLoader(new URL[] {jars.iterator().next().toUri().toURL()});
+  /// The plugin's own JDBC drivers. Skips the calling test without the plugin.
+  static URLClassLoader drivers() throws IOException {
+    List<URL> urls = new ArrayList<>();
+    try (DirectoryStream<Path> jars =
+        Files.newDirectoryStream(
+            Applications.jars("debezium"), "{postgresql,mysql-connector-j}-*.jar")) {
+      for (Path jar : jars) {
+        urls.add(jar.toUri().toURL());
+      }
     }
+    return new URLClassLoader(urls.toArray(URL[]::new));
   }
 
   /// Captures each table into the topic `shop.SCHEMA.TABLE`.
-  void capture(Postgres postgres) throws Exception {
-    capture(postgres, "t");
+  void capture(SourceDatabase database) throws Exception {
+    capture(database, "t");
   }
 
   /// @param skippedOperations `t` by default, which sends no event for a truncation
-  void capture(Postgres postgres, String skippedOperations) throws Exception {
-    String config =
-        """
-        {"connector.class": "io.debezium.connector.postgresql.PostgresConnector",
-         "database.hostname": "127.0.0.1", "database.port": "%d", "database.user": "postgres",
-         "database.dbname": "postgres", "plugin.name": "pgoutput", "topic.prefix": "shop",
-         "database.password": "%s", "exactly.once.support": "%s", "skipped.operations": "%s"}
-        """
-            .formatted(
-                postgres.port(),
-                postgres.password(),
-                isExactlyOnce ? "required" : "requested",
-                skippedOperations);
+  void capture(SourceDatabase database, String skippedOperations) throws Exception {
+    Map<String, String> settings = new HashMap<>(database.connectorSettings(bootstrap));
+    settings.put("topic.prefix", "shop");
+    settings.put("exactly.once.support", isExactlyOnce ? "required" : "requested");
+    settings.put("skipped.operations", skippedOperations);
+    String config = new ObjectMapper().writeValueAsString(settings);
     eventually(
         () -> {
           requireAlive();

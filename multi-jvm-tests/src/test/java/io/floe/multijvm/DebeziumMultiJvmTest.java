@@ -45,7 +45,7 @@ final class DebeziumMultiJvmTest {
 
   @Test
   void capturesEachChangeOnceAndInOrderThroughAKillOfTheNode() throws Exception {
-    try (URLClassLoader driver = Debezium.driver();
+    try (URLClassLoader driver = Debezium.drivers();
         Postgres postgres = new Postgres(directory);
         Connection database = postgres.connect(driver);
         Statement sql = database.createStatement()) {

@@ -10,20 +10,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.sql.Connection;
-import java.sql.Driver;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
-import java.util.ServiceLoader;
 import java.util.UUID;
 import java.util.stream.Stream;
 
 /// A PostgreSQL server on loopback, with logical replication and the user `postgres`. PostgreSQL
 /// refuses to run as root, so root runs it as `nobody`.
-final class Postgres implements AutoCloseable {
+final class Postgres implements SourceDatabase, AutoCloseable {
   /// Where `./floe test --full` unpacks the packages, unless the system has them.
   private static final Path UNPACKED = Launcher.home().resolve("target/postgresql");
 
@@ -110,22 +106,22 @@ final class Postgres implements AutoCloseable {
     return Commands.run("", command);
   }
 
-  int port() {
-    return port;
+  @Override
+  public String url() {
+    return "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres&password=%s"
+        .formatted(port, password);
   }
 
-  String password() {
-    return password;
-  }
-
-  Connection connect(ClassLoader driver) throws SQLException {
-    String url =
-        "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres&password=%s"
-            .formatted(port, password);
-    return ServiceLoader.load(Driver.class, driver)
-        .findFirst()
-        .orElseThrow()
-        .connect(url, new Properties());
+  @Override
+  public Map<String, String> connectorSettings(String bootstrap) {
+    return Map.of(
+        "connector.class", "io.debezium.connector.postgresql.PostgresConnector",
+        "database.hostname", "127.0.0.1",
+        "database.port", Integer.toString(port),
+        "database.user", "postgres",
+        "database.password", password,
+        "database.dbname", "postgres",
+        "plugin.name", "pgoutput");
   }
 
   private void stop() {
