@@ -74,11 +74,7 @@ final class CapturedTable implements AutoCloseable {
   }
 
   private List<String> warnings() {
-    try (ApiClient api = cluster.probe().connect().get()) {
-      JsonNode contents = api.get("/v1/tables/" + TOPIC).path("contents");
-      assertThat(contents.isObject()).as("the status has contents").isTrue();
-      return contents.path("warnings").valueStream().map(JsonNode::asText).toList();
-    }
+    return cluster.probe().await(table -> table.contents() != null).contents().warnings();
   }
 
   /// Requires that the table has no error row, that it agrees with its log, and that no node ended

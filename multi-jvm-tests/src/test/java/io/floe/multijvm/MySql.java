@@ -84,6 +84,9 @@ final class MySql implements SourceDatabase, AutoCloseable {
   private static List<String> command(Path program, Path home, String... options) {
     List<String> command = new ArrayList<>(List.of(program.toString(), "--no-defaults"));
     command.add("--datadir=" + home.resolve("data"));
+    // These are MySQL's defaults, which conda-forge's build changes.
+    command.add("--character-set-server=utf8mb4");
+    command.add("--collation-server=utf8mb4_0900_ai_ci");
     // The server runs as root only if it is told to.
     command.add("--user=" + System.getProperty("user.name"));
     command.addAll(List.of(options));

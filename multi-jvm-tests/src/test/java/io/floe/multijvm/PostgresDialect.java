@@ -47,7 +47,7 @@ final class PostgresDialect implements SqlDialect {
             "bytea", "translate(encode(@, 'base64'), E'\\n', '')", "''", "'\\x00ff'", "'\\x$hex'"),
         date(),
         nullable(
-            "date", orInfinite("@", "-2147472692", "-2147472691"), "'infinity'", "'-infinity'"),
+            "date", orInfinite("@", "2146033979", "-2147472691"), "'infinity'", "'-infinity'"),
         timestamp(),
         nullable(
             "timestamp(3)",
@@ -121,7 +121,7 @@ final class PostgresDialect implements SqlDialect {
   public ColumnType timestamp() {
     return nullable(
         "timestamp",
-        orInfinite(TIMESTAMP_TEXT, "9223372036825200000", "-9223372036832400000"),
+        orInfinite(TIMESTAMP_TEXT, "9223372036854775807", "-9223372036854775808"),
         "'0001-01-01 00:00'",
         "'9999-12-31 23:59:59.999999'",
         "'1582-10-10 12:00'",
