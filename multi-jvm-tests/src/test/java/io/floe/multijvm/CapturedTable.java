@@ -4,7 +4,6 @@ import static io.floe.multijvm.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.floe.cli.http.ApiClient;
 import io.floe.multijvm.SourceTable.Column;
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.Pyiceberg;

@@ -31,7 +31,7 @@ final class MySql implements SourceDatabase, AutoCloseable {
     Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwx------"));
     String setup =
         """
-        CREATE DATABASE public;
+        CREATE DATABASE public CHARACTER SET utf8mb4;
         CREATE USER floe@'127.0.0.1' IDENTIFIED BY '%s';
         GRANT ALL ON *.* TO floe@'127.0.0.1';
         """
@@ -49,6 +49,8 @@ final class MySql implements SourceDatabase, AutoCloseable {
                     "--socket=mysql.sock",
                     "--mysqlx=OFF",
                     "--skip-name-resolve",
+                    "--character-set-server=utf8mb4",
+                    "--collation-server=utf8mb4_0900_ai_ci",
                     "--default-time-zone=+00:00",
                     "--sync-binlog=0",
                     "--innodb-flush-log-at-trx-commit=0"))
@@ -84,9 +86,6 @@ final class MySql implements SourceDatabase, AutoCloseable {
   private static List<String> command(Path program, Path home, String... options) {
     List<String> command = new ArrayList<>(List.of(program.toString(), "--no-defaults"));
     command.add("--datadir=" + home.resolve("data"));
-    // These are MySQL's defaults, which conda-forge's build changes.
-    command.add("--character-set-server=utf8mb4");
-    command.add("--collation-server=utf8mb4_0900_ai_ci");
     // The server runs as root only if it is told to.
     command.add("--user=" + System.getProperty("user.name"));
     command.addAll(List.of(options));

@@ -21,7 +21,8 @@ final class MySqlDialect implements SqlDialect {
         nullable("smallint unsigned", "@", "0", "32768", "65535"),
         nullable("mediumint unsigned", "@", "0", "8388608", "16777215"),
         nullable("int unsigned", "@", "0", "2147483648", "4294967295"),
-        nullable("bigint unsigned", "@", "0", "9223372036854775807", "18446744073709551615"),
+        // Debezium sends larger values as negative numbers (`bigint.unsigned.handling.mode`).
+        nullable("bigint unsigned", "@", "0", "9223372036854775807"),
         nullable("numeric", "@", "9999999999", "-9999999999", "0"),
         NUMERIC_38_10,
         // Iceberg has no such decimal, so it is text.

@@ -14,6 +14,7 @@ final class PostgresDialect implements SqlDialect {
         SMALLINT,
         INT,
         BIGINT,
+        // Debezium sends null for a numeric that is NaN or infinite, so none is.
         NUMERIC_38_10,
         // Iceberg has no decimal for these two, so they are text.
         nullable("numeric(50, 5)", "@::text", "9".repeat(45) + ".99999", "-0.00001", "0"),
@@ -46,8 +47,7 @@ final class PostgresDialect implements SqlDialect {
         nullable(
             "bytea", "translate(encode(@, 'base64'), E'\\n', '')", "''", "'\\x00ff'", "'\\x$hex'"),
         date(),
-        nullable(
-            "date", orInfinite("@", "2146033979", "-2147472691"), "'infinity'", "'-infinity'"),
+        nullable("date", orInfinite("@", "2146033979", "-2147472691"), "'infinity'", "'-infinity'"),
         timestamp(),
         nullable(
             "timestamp(3)",
@@ -88,11 +88,13 @@ final class PostgresDialect implements SqlDialect {
         nullable("int[]", "@", "'{}'", "'{-2147483648, NULL, 2147483647}'", "'{$ints}'"),
         nullable("bigint[]", "@", "'{-9223372036854775808, 9223372036854775807}'", "'{$ints}'"),
         nullable("text[]", "@", "'{}'", "ARRAY['', NULL, 'NULL', 'a,\"b\"', '🧊']", "'{$hex}'"),
+        // Debezium has no placeholder for these three, and sends null if a large one is unchanged.
+        // It also sends only nulls for an array of arrays.
         nullable("boolean[]", "@", "'{true, NULL, false}'"),
         nullable("float8[]", "@", "'{0.1, NaN, -Infinity, NULL}'"),
         nullable("numeric(8, 2)[]", "@", "'{-999999.99, NULL, 0}'"),
-        nullable("date[]", "@", "'{1969-12-31, NULL, 9999-12-31}'"),
-        nullable("uuid[]", "@", "'{ffffffff-ffff-ffff-ffff-ffffffffffff}'"));
+        nullable("date[]", "@", "'{1969-12-31, NULL, 9999-12-31}'", largeArray("date '2000-01-01' + n % 99999")),
+        nullable("uuid[]", "@", "'{ffffffff-ffff-ffff-ffff-ffffffffffff}'", largeArray("md5(n::text)::uuid")));
   }
 
   @Override
@@ -128,6 +130,11 @@ final class PostgresDialect implements SqlDialect {
         "'1969-12-31 23:59:59.999999'",
         "'infinity'",
         "'-infinity'");
+  }
+
+  /// @param element an expression of the random int `n`
+  private static String largeArray(String element) {
+    return "ARRAY(SELECT " + element + " FROM unnest('{$ints}'::int[]) n)";
   }
 
   /// Iceberg has no infinite time, so `_json` has what Debezium sends for it.
