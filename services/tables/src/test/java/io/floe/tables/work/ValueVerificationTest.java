@@ -73,7 +73,7 @@ final class ValueVerificationTest {
   private void change(long offset, Consumer<Record> change) {
     TableVersion table = topic.load();
     OverwriteFiles overwrite = table.updates().newOverwrite();
-    var writer = table.parquet.create(table.base.schema(), 0);
+    var writer = table.parquet.create(table.base.schema(), 0, 0);
     for (LiveFile file : table.files()) {
       overwrite.deleteFile(file.data());
       table.parquet.scanLive(
@@ -103,6 +103,22 @@ final class ValueVerificationTest {
 
   private static String differs(long offset, String column) {
     return "offset %d of partition 1: column %s differs from the record".formatted(offset, column);
+  }
+
+  @Test
+  void nanosecondsAreNoFaultWhetherOrNotARowHasThem() {
+    create("append");
+    send(
+        "k",
+        "{'field':'at','type':'int64','name':'io.debezium.time.NanoTimestamp'}",
+        "{'at':1001}");
+    assertThat(topic.rows(Columns.JSON)).singleElement().asString().contains(".000001001");
+    assertThat(topic.worker.committed().contents().inexactRows()).isZero();
+
+    // As release 0.4.0 wrote the row.
+    change(0, row -> row.setField(Columns.JSON, null));
+
+    assertThat(topic.verify()).isEmpty();
   }
 
   @ParameterizedTest
