@@ -51,6 +51,11 @@ final class CapturedTable implements AutoCloseable {
 
   /// Waits until pyiceberg reads the source's rows, and the table's status has no warning.
   void awaitEqual() throws Exception {
+    awaitSameRows();
+    eventually(() -> assertThat(warnings()).isEmpty());
+  }
+
+  void awaitSameRows() throws Exception {
     List<JsonNode> expected = source.rows();
     Set<String> documents =
         source.columns().stream()
@@ -63,7 +68,6 @@ final class CapturedTable implements AutoCloseable {
           debezium.requireAlive();
           var _ = cluster.probe().awaitCurrent();
           assertThat(RowDifferences.between(expected, reader.rows(TOPIC), documents)).isEmpty();
-          assertThat(warnings()).isEmpty();
         });
   }
 

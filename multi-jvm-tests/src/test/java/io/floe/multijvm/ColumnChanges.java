@@ -57,8 +57,6 @@ final class ColumnChanges {
 
   /// The changes after which a table still equals its source, in a random order.
   List<Change> followed() {
-    List<Column> typed = ofEachType();
-    String renamed = typed.get(random.nextInt(typed.size())).name();
     List<Change> changes =
         shuffled(
             SourceTable::widenKey,
@@ -67,15 +65,29 @@ final class ColumnChanges {
             table -> table.changeType("quantity", NUMERIC_38_10),
             table -> table.changeType("code", dialect.text()),
             table -> table.changeType("due", dialect.timestamp()),
-            table -> table.rename("body", "description"),
-            table -> table.rename(renamed, "renamed_" + renamed),
             table -> table.add("coupon", VARCHAR),
             table -> table.drop("retired"));
+    if (!dialect.canAddColumnAnywhere()) {
+      renames().forEach(rename -> changes.add(random.nextInt(changes.size()), rename));
+    }
     int dropped = random.nextInt(changes.size());
     changes.add(dropped, table -> table.drop("reused"));
     changes.add(
         random.nextInt(dropped, changes.size()) + 1, table -> table.add("reused", dialect.text()));
     return changes;
+  }
+
+  /// The changes after which a table equals its source, but cannot know that, and warns.
+  List<Change> ambiguous() {
+    return dialect.canAddColumnAnywhere() ? renames() : List.of();
+  }
+
+  private List<Change> renames() {
+    List<Column> typed = ofEachType();
+    String name = typed.get(random.nextInt(typed.size())).name();
+    return shuffled(
+        table -> table.rename("body", "description"),
+        table -> table.rename(name, "renamed_" + name));
   }
 
   /// The changes that give older rows values for which the connector sends no event, in a random

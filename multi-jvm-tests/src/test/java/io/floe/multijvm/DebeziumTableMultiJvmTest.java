@@ -77,6 +77,7 @@ final class DebeziumTableMultiJvmTest {
       throws Exception {
     var columns = new ColumnChanges(dialect, random);
     List<Change> followed = columns.followed();
+    List<Change> ambiguous = columns.ambiguous();
     List<Change> warnedOf = columns.warnedOf();
     int truncatedRound = random.nextInt(1, ROUNDS);
     try (URLClassLoader drivers = Debezium.drivers();
@@ -103,6 +104,14 @@ final class DebeziumTableMultiJvmTest {
           table.awaitEqual();
         }
 
+        for (Change change : ambiguous) {
+          change.apply(source);
+          rows.insertOne();
+          table.awaitWarning();
+          table.awaitSameRows();
+          rows.updateAll();
+          table.awaitEqual();
+        }
         for (Change change : warnedOf) {
           change.apply(source);
           rows.insertOne();

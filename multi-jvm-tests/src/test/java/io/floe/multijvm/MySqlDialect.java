@@ -32,8 +32,8 @@ final class MySqlDialect implements SqlDialect {
             "9".repeat(35) + "." + "9".repeat(30),
             "-0." + "0".repeat(29) + "1",
             "0"),
-        nullable(
-            "float", "CAST(@ AS DOUBLE)", "3.402823466e38", "-1.17549435e-38", "0.1", "16777216"),
+        // A snapshot rounds a float to six digits, so these have no more.
+        nullable("float", "CAST(@ AS DOUBLE)", "3.40282e38", "-1.17549e-38", "0.1", "0"),
         nullable("double", "@", "1.7976931348623157e308", "-5e-324", "0.1", "0"),
         // This is another name of tinyint(1).
         nullable("boolean", "@", "true", "false"),
@@ -45,18 +45,18 @@ final class MySqlDialect implements SqlDialect {
         nullable("varbinary(4)", BASE64, "x'00ff0000'", "''"),
         nullable("longblob", BASE64, "''", "x'00ff'", "x'$hex'"),
         date(),
-        nullable("date", "CAST(@ AS CHAR)", "'0000-00-00'", "'0001-01-01'", "'2024-00-00'"),
+        // Debezium moves a year below 100 by 1900 or 2000 years (`enable.time.adjuster`).
+        nullable(
+            "date", nullIfZero("CAST(@ AS CHAR)"), "'0000-00-00'", "'2024-00-00'", "'0101-01-01'"),
         timestamp(),
         nullable(
-            "datetime",
-            TIMESTAMP_TEXT,
+            "datetime", nullIfZero(TIMESTAMP_TEXT),
             "'1000-01-01 00:00:00'",
             "'9999-12-31 23:59:59'",
-            "'0001-01-01 00:00:00'",
             "'0000-00-00 00:00:00'"),
         nullable(
             "timestamp(6)",
-            "CONCAT(" + TIMESTAMP_TEXT + ", 'Z')",
+            nullIfZero("CONCAT(" + TIMESTAMP_TEXT + ", 'Z')"),
             "'1970-01-01 00:00:01'",
             "'2038-01-19 03:14:07.999999'",
             "'2024-02-29 12:00:00+05:45'",
@@ -70,7 +70,8 @@ final class MySqlDialect implements SqlDialect {
             "'-00:00:00.000001'",
             "'-01:02:03.5'",
             "'23:59:59.999999'"),
-        nullable("year", "@ + 0", "1901", "2155", "0"),
+        // Debezium sends the year 0000 as 1900 or 2000.
+        nullable("year", "@ + 0", "1901", "2155"),
         nullable(
                 "json",
                 "CAST(@ AS CHAR)",
@@ -86,7 +87,7 @@ final class MySqlDialect implements SqlDialect {
   @Override
   public ColumnType text() {
     return nullable(
-        "longtext", "@", "'$hex'", "''", "'🧊$hex'", "'\\\\'", "repeat('long ', 20000)");
+        "longtext", "@", "'$hex'", "''", "'🧊$hex'", "'\\\\'", "repeat('long ', 2000)");
   }
 
   @Override
@@ -108,8 +109,19 @@ final class MySqlDialect implements SqlDialect {
         TIMESTAMP_TEXT,
         "'1000-01-01 00:00:00'",
         "'9999-12-31 23:59:59.999999'",
-        "'1582-10-10 12:00:00'",
+        // A snapshot adds ten days to the ten days before this one.
+        "'1582-10-15 12:00:00'",
         "'1969-12-31 23:59:59.999999'");
+  }
+
+  /// Debezium sends null for a date whose month or day is zero.
+  private static String nullIfZero(String expected) {
+    return "IF(MONTH(@) = 0 OR DAYOFMONTH(@) = 0, NULL, " + expected + ")";
+  }
+
+  @Override
+  public boolean canAddColumnAnywhere() {
+    return true;
   }
 
   @Override

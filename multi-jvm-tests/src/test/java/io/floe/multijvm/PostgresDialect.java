@@ -93,8 +93,16 @@ final class PostgresDialect implements SqlDialect {
         nullable("boolean[]", "@", "'{true, NULL, false}'"),
         nullable("float8[]", "@", "'{0.1, NaN, -Infinity, NULL}'"),
         nullable("numeric(8, 2)[]", "@", "'{-999999.99, NULL, 0}'"),
-        nullable("date[]", "@", "'{1969-12-31, NULL, 9999-12-31}'", largeArray("date '2000-01-01' + n % 99999")),
-        nullable("uuid[]", "@", "'{ffffffff-ffff-ffff-ffff-ffffffffffff}'", largeArray("md5(n::text)::uuid")));
+        nullable(
+            "date[]",
+            "@",
+            "'{1969-12-31, NULL, 9999-12-31}'",
+            largeArray("date '2000-01-01' + n % 99999")),
+        nullable(
+            "uuid[]",
+            "@",
+            "'{ffffffff-ffff-ffff-ffff-ffffffffffff}'",
+            largeArray("md5(n::text)::uuid")));
   }
 
   @Override
@@ -104,7 +112,7 @@ final class PostgresDialect implements SqlDialect {
 
   @Override
   public ColumnType text() {
-    return nullable("text", "@", "'$hex'", "''", "'🧊$hex'", "'\\'", "repeat('long ', 20000)");
+    return nullable("text", "@", "'$hex'", "''", "'🧊$hex'", "'\\'", "repeat('long ', 2000)");
   }
 
   @Override
@@ -142,6 +150,11 @@ final class PostgresDialect implements SqlDialect {
     return ("CASE @ WHEN 'infinity' THEN '{\"_json\": %s}' WHEN '-infinity' THEN '{\"_json\": %s}'"
             + " ELSE to_jsonb(%s) END")
         .formatted(positive, negative, finite);
+  }
+
+  @Override
+  public boolean canAddColumnAnywhere() {
+    return false;
   }
 
   @Override

@@ -49,6 +49,9 @@ interface SqlDialect {
   /// A timestamp without a time zone.
   ColumnType timestamp();
 
+  /// Whether a column can be added before others. Its events then look like those of a rename.
+  boolean canAddColumnAnywhere();
+
   /// The clause of `ALTER TABLE` that changes a column's type.
   String changeType(String column, String type);
 
