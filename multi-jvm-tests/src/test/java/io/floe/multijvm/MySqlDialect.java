@@ -50,7 +50,8 @@ final class MySqlDialect implements SqlDialect {
             "date", nullIfZero("CAST(@ AS CHAR)"), "'0000-00-00'", "'2024-00-00'", "'0101-01-01'"),
         timestamp(),
         nullable(
-            "datetime", nullIfZero(TIMESTAMP_TEXT),
+            "datetime",
+            nullIfZero(TIMESTAMP_TEXT),
             "'1000-01-01 00:00:00'",
             "'9999-12-31 23:59:59'",
             "'0000-00-00 00:00:00'"),
@@ -86,8 +87,7 @@ final class MySqlDialect implements SqlDialect {
 
   @Override
   public ColumnType text() {
-    return nullable(
-        "longtext", "@", "'$hex'", "''", "'🧊$hex'", "'\\\\'", "repeat('long ', 2000)");
+    return nullable("longtext", "@", "'$hex'", "''", "'🧊$hex'", "'\\\\'", "repeat('long ', 2000)");
   }
 
   @Override
