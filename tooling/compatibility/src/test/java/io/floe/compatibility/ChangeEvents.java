@@ -48,8 +48,8 @@ record ChangeEvents(KafkaProducer<byte[], byte[]> producer, String topic, String
     Await.result(producer.send(new ProducerRecord<>(topic, 0, null, event("null", "null", "t"))));
   }
 
-  static boolean isRowOf(String line, int id) {
-    return line.contains(key(id));
+  boolean isRowOf(String line, int id) {
+    return line.startsWith("row " + topic + " ") && line.contains(key(id));
   }
 
   private long send(int id, byte @Nullable [] value) throws Exception {

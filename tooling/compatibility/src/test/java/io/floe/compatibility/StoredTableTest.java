@@ -56,15 +56,16 @@ final class StoredTableTest {
       assertThat(tables.flush(APPEND, 12).at("/contents/errorRows").asLong()).isEqualTo(1);
       if (names.contains(DEBEZIUM)) {
         ChangeEvents changes = new ChangeEvents(producer, DEBEZIUM);
-        expected.removeIf(row -> ChangeEvents.isRowOf(row, 2) || ChangeEvents.isRowOf(row, 3));
+        expected.removeIf(row -> changes.isRowOf(row, 2) || changes.isRowOf(row, 3));
         expected.add(changes.write("u", 2, 42));
         changes.delete(3);
         tables.flush(DEBEZIUM, 26);
       }
       if (names.contains(ALTERED)) {
         assertThat(tables.flush(ALTERED, 5).at("/contents/warnings")).hasSize(1);
-        expected.removeIf(row -> row.startsWith("row " + ALTERED) && ChangeEvents.isRowOf(row, 0));
-        expected.add(new ChangeEvents(producer, ALTERED).altered(true).write("u", 0, 50));
+        ChangeEvents changes = new ChangeEvents(producer, ALTERED).altered(true);
+        expected.removeIf(row -> changes.isRowOf(row, 0));
+        expected.add(changes.write("u", 0, 50));
         assertThat(tables.flush(ALTERED, 6).at("/contents/columns").findValuesAsText("name"))
             .endsWith("quantity__int", "quantity", "note__dropped", "note");
       }
