@@ -23,6 +23,7 @@ import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.metrics.StoreMetrics;
 import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.actors.metrics.TransportMetrics;
+import io.floe.actors.metrics.VolumeFindings;
 import io.floe.actors.partition.Footers;
 import io.floe.actors.partition.ImpairmentWatch;
 import io.floe.actors.partition.MetadataFreshness;
@@ -320,6 +321,7 @@ final class NodeComponents {
     StoreMetrics store = new StoreMetrics(parts.store(), log::metadata);
     metrics.register(store);
     metrics.refreshWith(parts.jobs(), "store", store::refresh);
+    findings.register(new VolumeFindings(parts.store()));
     DiskMetrics disks = new DiskMetrics(parts.store());
     metrics.register(disks);
     metrics.refreshWith(parts.jobs(), "disks", disks::refresh);

@@ -3,9 +3,12 @@ package io.floe.storage.files;
 import io.floe.storage.StoreException;
 import io.floe.storage.format.StoreLayout;
 import io.floe.storage.io.StorageFile;
+import io.floe.storage.io.StorageIo;
 import io.floe.storage.write.DataFiles;
 import io.floe.storage.write.Disk;
 import io.floe.storage.write.SegmentTail;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +22,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 public final class DataFileOpener implements DataFiles, MaintenanceThread.Duty {
   private record Request(SegmentTail tail, CompletableFuture<StorageFile> done) {}
 
+  /// Less free space is left to the records themselves.
+  private static final long ALLOCATION_FREE_BYTES_MIN = 1L << 30;
+
   private final StoreLayout layout;
   private final Disk disk;
   private final MaintenanceThread thread;
   private final SegmentCreator creator;
   private final int batchMax;
   private final Queue<Request> toOpen = new ConcurrentLinkedQueue<>();
+  private final Queue<Runnable> allocations = new ConcurrentLinkedQueue<>();
   private final Queue<StorageFile> toClose = new ConcurrentLinkedQueue<>();
 
   public DataFileOpener(
@@ -55,6 +62,34 @@ public final class DataFileOpener implements DataFiles, MaintenanceThread.Duty {
   }
 
   @Override
+  public CompletableFuture<Void> allocate(SegmentTail tail, long from, long to) {
+    CompletableFuture<Void> done =
+        CompletableFuture.runAsync(
+            () -> tryAllocate(layout.log(tail.spec().id()), from, to), allocations::add);
+    thread.wakeUp();
+    return done;
+  }
+
+  private void tryAllocate(Path log, long from, long to) {
+    StorageIo io = disk.io();
+    try {
+      // A file system that copies on write does not use the blocks, or has a cheap log.
+      if (io.overwritesInPlace(layout.directory())
+          && io.usableBytes(layout.directory()) >= ALLOCATION_FREE_BYTES_MIN) {
+        // A descriptor of its own, because file channels keep a second one for this.
+        StorageFile file = io.open(log, StorageIo.Mode.WRITE, false);
+        try {
+          var _ = io.allocate(file, from, to);
+        } finally {
+          io.close(file);
+        }
+      }
+    } catch (IOException e) {
+      // The flush allocates its own blocks, and reports what is wrong.
+    }
+  }
+
+  @Override
   public void wakeUp() {
     thread.wakeUp();
   }
@@ -63,6 +98,10 @@ public final class DataFileOpener implements DataFiles, MaintenanceThread.Duty {
   public void poll() throws StoreException {
     List<Request> withoutFiles = new ArrayList<>();
     closeQueued();
+    Runnable allocation;
+    while ((allocation = allocations.poll()) != null) {
+      allocation.run();
+    }
     Request request;
     while (withoutFiles.size() < batchMax && (request = toOpen.poll()) != null) {
       if (request.tail.lifecycle().hasFiles()) {

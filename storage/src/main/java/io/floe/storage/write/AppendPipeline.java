@@ -27,6 +27,10 @@ public final class AppendPipeline {
   /// From this size on, writing a segment's bytes twice costs more than a sync of its file.
   private static final int BYPASS_BYTES = 128 << 10;
 
+  /// The same while the store saves bandwidth. A smaller flush saves little: with its last block
+  /// and the file system's own writes, it also writes nearly twice its bytes.
+  private static final int SAVING_BYPASS_BYTES = 32 << 10;
+
   /// The part of a journal file that one record may take.
   private static final int RECORD_SHARE = 4;
 
@@ -36,6 +40,7 @@ public final class AppendPipeline {
   private final StoreThread thread;
   private final TailJournal journal;
   private final Backlog backlog;
+  private final VolumeWatch volume;
   private final FlushTransfers transfers;
   private final Flushes flushes;
   private final WriteBack writeBack;
@@ -61,16 +66,19 @@ public final class AppendPipeline {
     this.thread = thread;
     this.journal = journal;
     this.backlog = backlog;
+    volume = new VolumeWatch(thread.device(), backlog);
     transfers =
         new FlushTransfers(
             thread.device(),
             // The other half is for [TransferQueue], and one operation for commit groups.
             Math.max(1, (thread.depth() - 1) / 2),
             Math.min(BUFFER_BYTES_MAX, settings.writeBackBytes() / 16),
+            volume.bypasses,
             thread::failNow);
     flushes =
         new Flushes(
             transfers,
+            volume::isCongested,
             files,
             settings.openFilesMax(),
             reserve,
@@ -79,7 +87,7 @@ public final class AppendPipeline {
     writeBack = new WriteBack(journal, backlog, flushes, files, tuning.writeBackNanos());
     commit =
         new GroupCommit(
-            thread.device(), journal, held.unsealed(), backlog, writeBack, thread::failNow);
+            thread.device(), journal, held.unsealed(), backlog, writeBack, volume, thread::failNow);
   }
 
   public JournalFormat format() {
@@ -110,9 +118,16 @@ public final class AppendPipeline {
           case ENDS -> 0;
           // Earlier releases keep only the last three records of such a segment.
           case SMALL_APPENDS -> spec.isSyncedLater() ? 0 : TailRecord.APPENDED_BYTES_MAX;
-          case WRITE_AHEAD -> BYPASS_BYTES - 1;
+          case WRITE_AHEAD -> (volume.isSaving() ? SAVING_BYPASS_BYTES : BYPASS_BYTES) - 1;
         };
     return (int) Math.min(ofFormat, journal.capacityBytes() / RECORD_SHARE);
+  }
+
+  /// The bytes between two deferred syncs from which a segment is streaming; see [CommitState].
+  long streamingBytesMin() {
+    return format == JournalFormat.WRITE_AHEAD
+        ? 2 * Math.min(BYPASS_BYTES, journal.capacityBytes() / RECORD_SHARE)
+        : Long.MAX_VALUE;
   }
 
   public Backlog backlog() {
@@ -152,7 +167,7 @@ public final class AppendPipeline {
 
   public StoreStatistics statistics() {
     return new StoreStatistics(
-        thread.device().writtenBytes(), backlog.inflightBytes(), commit.durations());
+        thread.device().writtenBytes(), backlog.inflightBytes(), commit.durations(), volume.load());
   }
 
   /// Queues a segment for the next commit group.
@@ -266,7 +281,8 @@ public final class AppendPipeline {
     }
     // The thread that opens files has ended by then.
     if (!isStopping) {
-      writeBack.start();
+      // In rounds, a flush has more bytes and shares the file system's commit with the others.
+      writeBack.start(volume.isCongested() && transfers.hasSyncedBypass());
     }
     if (drained != null) {
       endDraining(drained);
@@ -298,6 +314,7 @@ public final class AppendPipeline {
     commit.advance(thread.failure() != null);
     if (thread.failure() == null) {
       writeBack.advance();
+      volume.poll(System.nanoTime(), writeBack.isHurried());
     }
   }
 

@@ -18,9 +18,16 @@ import org.jspecify.annotations.Nullable;
 /// A flush rewrites the file's last block, and a torn write can destroy the bytes that were there.
 /// So the first record of a segment in each generation of the journal has an image of that block.
 ///
+/// A busy segment that is synced later is *streaming*: its appends of more than a block bypass the
+/// journal too, except while its file is being synced. Their records have no image, because the
+/// block has nothing synced to lose. After a sync, an image comes before the next write.
+///
 /// Thread-safety: guarded by the lock of the owning [SegmentTail]. The store thread may read the
 /// ends without it, and any thread [#durable()].
 final class CommitState {
+  /// An image of older bytes is synced before their block is rewritten.
+  static final long IMAGE_DELAY_NANOS = 100_000_000;
+
   private final SegmentSpec spec;
 
   /// Reported to the listener: synced or, for a segment that is synced later, written.
@@ -28,6 +35,11 @@ final class CommitState {
 
   /// The last end whose journal record is synced.
   private SegmentEnd journalSynced;
+
+  /// The last end whose last block the journal has, and the last of those whose record is synced.
+  private SegmentEnd imaged;
+
+  private SegmentEnd imageSynced;
 
   private SegmentEnd written;
   private SegmentEnd fileSynced;
@@ -38,6 +50,11 @@ final class CommitState {
   /// Whether the bytes after [#routed] wait for a flush that bypasses the journal.
   private boolean wantsBypass;
 
+  /// Whether they are too many for a record.
+  private boolean needsBypass;
+
+  private boolean isStreaming;
+
   /// The end of the running flush, if any.
   private @Nullable SegmentEnd flushEnd;
 
@@ -46,16 +63,21 @@ final class CommitState {
   /// The generation of the last record, not counting carried ones.
   private long recordedGeneration = -1;
 
+  private long recordedNanos;
+
   // The running commit group. It may put a base record, which has the last block at `groupStart`,
   // and then a record of the bytes up to `groupEnd`.
   private @Nullable SegmentEnd groupEnd;
   private SegmentEnd groupStart;
   private boolean hasBaseRecord;
+  private boolean hasImage;
 
   CommitState(SegmentSpec spec, SegmentEnd start) {
     this.spec = spec;
     durable = start;
     journalSynced = start;
+    imaged = start;
+    imageSynced = start;
     written = start;
     fileSynced = start;
     groupStart = start;
@@ -114,12 +136,19 @@ final class CommitState {
   /// Chooses the bypass if more bytes lack a route than a record may have, or more offsets than
   /// recovery doubts for a lost frame. Returns whether that is news.
   boolean appended(long offset, long position, int recordBytesMax) {
-    boolean isLarge =
-        position - routed.position() > recordBytesMax
-            || offset - routed.offset() > SegmentTail.UNSYNCED_RECORDS_MAX;
-    boolean isNews = isLarge && !wantsBypass;
+    long sizeBytes = position - routed.position();
+    needsBypass |=
+        sizeBytes > recordBytesMax || offset - routed.offset() > SegmentTail.UNSYNCED_RECORDS_MAX;
+    boolean isSyncing = isFlushing() && !isBypassing;
+    boolean isStreamed = isStreaming && !isSyncing && sizeBytes > Disk.BLOCK_BYTES;
+    boolean isNews = (needsBypass || isStreamed) && !wantsBypass;
     wantsBypass |= isNews;
     return isNews;
+  }
+
+  /// Only for a segment that is synced later, in the write-ahead format.
+  void streaming(boolean isOn) {
+    isStreaming = isOn;
   }
 
   // Commit groups.
@@ -130,7 +159,8 @@ final class CommitState {
     long newBytes = takesAppends() ? appendedPosition - start : 0;
     long sizeBytes = newBytes == 0 ? 0 : TailRecord.HEADER_BYTES + newBytes;
     if (needsBaseRecord(newBytes, generation)) {
-      sizeBytes += TailRecord.HEADER_BYTES + start % Disk.BLOCK_BYTES;
+      sizeBytes += TailRecord.HEADER_BYTES;
+      sizeBytes += needsImage(newBytes, generation) ? start % Disk.BLOCK_BYTES : 0;
     }
     return (int) sizeBytes;
   }
@@ -142,7 +172,23 @@ final class CommitState {
 
   private boolean needsBaseRecord(long newBytes, long generation) {
     return written.position() > durable.position()
-        || ((newBytes > 0 || wantsBypass) && !hasLastBlockIn(generation));
+        || ((newBytes > 0 || wantsBypass) && !hasLastBlockIn(generation))
+        || (newBytes > 0 && imaged.position() < durable.position())
+        || (wantsBypass && isSyncedWithoutImage());
+  }
+
+  /// Whether a base record needs the last block.
+  private boolean needsImage(long newBytes, long generation) {
+    long blockStart = AlignedMemory.roundDown(written.position(), Disk.BLOCK_BYTES);
+    return !isStreaming
+        || newBytes > 0
+        || !hasLastBlockIn(generation)
+        || durable.position() > blockStart
+        || isSyncedWithoutImage();
+  }
+
+  private boolean isSyncedWithoutImage() {
+    return spec.isSyncedLater() && fileSynced.position() > imaged.position();
   }
 
   private boolean hasLastBlockIn(long generation) {
@@ -152,7 +198,9 @@ final class CommitState {
   void beginGroup(SegmentEnd appended, long generation) {
     groupStart = furthest();
     SegmentEnd end = takesAppends() ? appended : groupStart;
-    hasBaseRecord = needsBaseRecord(end.position() - groupStart.position(), generation);
+    long newBytes = end.position() - groupStart.position();
+    hasBaseRecord = needsBaseRecord(newBytes, generation);
+    hasImage = !hasBaseRecord || needsImage(newBytes, generation);
     groupEnd = end;
     if (end.position() > routed.position()) {
       routed = end;
@@ -161,9 +209,15 @@ final class CommitState {
 
   /// Whether the group may be acknowledged before the journal is synced. The image of a last block
   /// must be synced before that block is rewritten.
-  boolean mayBeSyncedLater(long generation) {
+  boolean mayBeSyncedLater(long generation, long nowNanos) {
+    boolean isImageLate =
+        imaged.position() < durable.position()
+            && hasImage
+            && groupStart.position() == durable.position()
+            && nowNanos - recordedNanos > IMAGE_DELAY_NANOS;
     return spec.isSyncedLater()
         && hasLastBlockIn(generation)
+        && !isImageLate
         && Objects.requireNonNull(groupEnd).offset() - journalSynced.offset()
             < SegmentTail.UNSYNCED_RECORDS_MAX;
   }
@@ -171,15 +225,14 @@ final class CommitState {
   void putRecords(ByteBuffer target, AppendBuffer buffer, boolean isWriteAhead) {
     SegmentEnd end = Objects.requireNonNull(groupEnd);
     if (hasBaseRecord) {
-      long blockStart = AlignedMemory.roundDown(groupStart.position(), Disk.BLOCK_BYTES);
-      int imageBytes = (int) (groupStart.position() - blockStart);
+      int imageBytes = hasImage ? (int) (groupStart.position() % Disk.BLOCK_BYTES) : 0;
       if (fileSynced.position() >= groupStart.position()) {
         TailRecord.putHeader(target, Kind.SYNCED, spec, groupStart, groupStart, imageBytes);
       } else {
         Kind kind = isWriteAhead ? Kind.JOURNALED : Kind.WRITTEN;
         TailRecord.putHeader(target, kind, spec, safeEnd(), groupStart, imageBytes);
       }
-      buffer.copyTo(target, blockStart, groupStart.position());
+      buffer.copyTo(target, groupStart.position() - imageBytes, groupStart.position());
     }
     int newBytes = (int) (end.position() - groupStart.position());
     if (newBytes > 0) {
@@ -196,8 +249,8 @@ final class CommitState {
   /// image of its last block.
   private SegmentEnd safeEnd() {
     boolean isImageSynced =
-        !spec.isSyncedLater() || fileSynced.position() <= journalSynced.position();
-    return isImageSynced ? fileSynced : journalSynced;
+        !spec.isSyncedLater() || fileSynced.position() <= imageSynced.position();
+    return isImageSynced ? fileSynced : imageSynced;
   }
 
   /// See [Journaled#putCarried].
@@ -213,8 +266,12 @@ final class CommitState {
     }
   }
 
-  void endGroup(long generation) {
+  void endGroup(long generation, long nowNanos) {
     durable = Objects.requireNonNull(groupEnd);
+    if (hasImage) {
+      imaged = durable;
+    }
+    recordedNanos = nowNanos;
     groupEnd = null;
     recordedGeneration = generation;
   }
@@ -222,6 +279,7 @@ final class CommitState {
   /// Every record of an ended group is synced.
   void journalSynced() {
     journalSynced = durable;
+    imageSynced = imaged;
   }
 
   // Flushes.
@@ -230,7 +288,7 @@ final class CommitState {
   boolean mayBypass(long generation) {
     // Unsynced writes must not overtake the record with the image of their first block.
     boolean awaitsRecord = spec.isSyncedLater() && written.position() > durable.position();
-    return wantsBypass && !awaitsRecord && hasLastBlockIn(generation);
+    return wantsBypass && !awaitsRecord && !isSyncedWithoutImage() && hasLastBlockIn(generation);
   }
 
   /// Whether a bypass up to `end` may be acknowledged before the file is synced.
@@ -242,14 +300,17 @@ final class CommitState {
   /// Begins a flush of everything appended.
   SegmentEnd beginBypass(SegmentEnd appended) {
     wantsBypass = false;
+    needsBypass = false;
     isBypassing = true;
     routed = appended;
     flushEnd = appended;
     return appended;
   }
 
-  /// Begins a flush of what is durable.
+  /// Begins a flush of what is durable. Streamed bytes then take the journal, so that they do not
+  /// wait for its sync.
   SegmentEnd beginWriteBack() {
+    wantsBypass = needsBypass;
     SegmentEnd end = furthest();
     flushEnd = end;
     return end;

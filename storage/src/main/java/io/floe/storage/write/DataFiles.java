@@ -10,6 +10,10 @@ public interface DataFiles {
 
   void close(StorageFile file);
 
+  /// Gives a data file the blocks of [from, to) if that is cheap. It only saves work, so it never
+  /// fails.
+  CompletableFuture<Void> allocate(SegmentTail tail, long from, long to);
+
   /// Makes the thread that opens them look for its other work.
   void wakeUp();
 }

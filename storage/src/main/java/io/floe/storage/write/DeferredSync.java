@@ -17,6 +17,9 @@ final class DeferredSync {
   /// The longest that written bytes wait for their sync to begin.
   static final long SYNC_DELAY_NANOS = 1_000_000_000L;
 
+  /// A record may have the image of bytes that were acknowledged before it.
+  private static final long JOURNAL_DELAY_NANOS = SYNC_DELAY_NANOS - CommitState.IMAGE_DELAY_NANOS;
+
   private final ManyToOneConcurrentLinkedQueue<CompletableFuture<Void>> requests =
       new ManyToOneConcurrentLinkedQueue<>();
 
@@ -44,7 +47,7 @@ final class DeferredSync {
   /// The time until the sync is due, at most `maxNanos`.
   long nanosUntilDue(long maxNanos) {
     return hasUnsynced()
-        ? Math.clamp(unsyncedSinceNanos + SYNC_DELAY_NANOS - System.nanoTime(), 0, maxNanos)
+        ? Math.clamp(unsyncedSinceNanos + JOURNAL_DELAY_NANOS - System.nanoTime(), 0, maxNanos)
         : maxNanos;
   }
 

@@ -30,6 +30,7 @@ final class Flush {
   List<CompletableFuture<Void>> waiters = List.of();
 
   @Nullable StorageFile file;
+  long attemptStartNanos;
   long submittedPosition;
   int writesInFlight;
 
@@ -45,6 +46,11 @@ final class Flush {
     this.to = to;
     this.isBypass = isBypass;
     this.isSynced = isSynced;
+  }
+
+  /// Whether acknowledgements wait for its sync.
+  boolean isSyncedBypass() {
+    return isBypass && isSynced;
   }
 
   long sizeBytes() {

@@ -66,6 +66,7 @@ final class FlushTransfers {
   private final ResubmittingTransfers device;
   private final int inFlightMax;
   private final Consumer<StoreException> failStore;
+  private final QueueingDelay bypassDelay;
   private final Buffers small;
   private final Buffers large;
   private final ArrayDeque<Flush> bypasses = new ArrayDeque<>();
@@ -74,6 +75,9 @@ final class FlushTransfers {
   private final ArrayDeque<Flush> ended = new ArrayDeque<>();
   private final Long2ObjectHashMap<Operation> running = new Long2ObjectHashMap<>();
   private long count;
+
+  /// How many have begun an attempt and not ended it.
+  private int syncedBypasses;
 
   /// Of the write-backs that have begun to write and are not synced yet.
   private long writeBackBytes;
@@ -86,9 +90,11 @@ final class FlushTransfers {
       ResubmittingTransfers device,
       int inFlightMax,
       long bufferBytes,
+      QueueingDelay bypassDelay,
       Consumer<StoreException> failStore) {
     this.device = device;
     this.inFlightMax = inFlightMax;
+    this.bypassDelay = bypassDelay;
     this.failStore = failStore;
     small = new Buffers(SMALL_BUFFER_BYTES, bufferBytes / 4);
     large = new Buffers(LARGE_BUFFER_BYTES, bufferBytes / 4 * 3);
@@ -97,6 +103,10 @@ final class FlushTransfers {
   /// Begins an attempt of a flush whose file is open.
   void add(Flush flush) {
     flush.submittedPosition = flush.from;
+    if (flush.isSyncedBypass()) {
+      flush.attemptStartNanos = System.nanoTime();
+      syncedBypasses++;
+    }
     if (flush.sizeBytes() == 0) {
       toSync.add(flush);
     } else if (flush.isBypass) {
@@ -109,6 +119,10 @@ final class FlushTransfers {
 
   int inFlight() {
     return running.size();
+  }
+
+  boolean hasSyncedBypass() {
+    return syncedBypasses > 0;
   }
 
   /// The next flush whose attempt has ended, or null.
@@ -213,6 +227,12 @@ final class FlushTransfers {
   private void end(Flush flush) {
     if (!flush.isBypass) {
       writeBackBytes -= flush.sizeBytes();
+    }
+    if (flush.isSyncedBypass()) {
+      syncedBypasses--;
+      if (flush.shortage == null) {
+        bypassDelay.record(System.nanoTime() - flush.attemptStartNanos);
+      }
     }
     ended.add(flush);
   }

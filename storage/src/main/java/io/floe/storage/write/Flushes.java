@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +28,14 @@ final class Flushes {
   /// The first attempts may fail while the file system frees the [SpaceReserve].
   private static final int ATTEMPTS_BEFORE_SHORTAGE = 5;
 
+  /// Blocks are allocated ahead for this part of a file's size, within these limits.
+  private static final int AHEAD_SHARE = 4;
+
+  private static final long AHEAD_BYTES_MIN = 256 << 10;
+  private static final long AHEAD_BYTES_MAX = 8 << 20;
+
   private final FlushTransfers transfers;
+  private final BooleanSupplier isCongested;
   private final DataFiles files;
   private final int openFilesMax;
   private final SpaceReserve reserve;
@@ -48,12 +56,14 @@ final class Flushes {
 
   Flushes(
       FlushTransfers transfers,
+      BooleanSupplier isCongested,
       DataFiles files,
       int openFilesMax,
       SpaceReserve reserve,
       StoreThread thread,
       Runnable onShortageChanged) {
     this.transfers = transfers;
+    this.isCongested = isCongested;
     this.files = files;
     this.openFilesMax = openFilesMax;
     this.reserve = reserve;
@@ -85,7 +95,25 @@ final class Flushes {
     if (running.size() + idleFiles.size() > openFilesMax && !idleFiles.isEmpty()) {
       files.close(idleFiles.pollFirstEntry().getValue());
     }
-    attempt(flush);
+    long aheadBytes = Math.min(flush.to / AHEAD_SHARE, AHEAD_BYTES_MAX);
+    if (flush.isSyncedBypass()
+        && isCongested.getAsBoolean()
+        && aheadBytes >= AHEAD_BYTES_MIN
+        && flush.to > flush.tail.committer.allocatedPosition) {
+      allocateFirst(flush, flush.to + aheadBytes);
+    } else {
+      attempt(flush);
+    }
+  }
+
+  /// With its blocks allocated, a sync writes half as much of the file system's own data. The flush
+  /// waits for that, so that no allocation can follow the truncation of a sealed file.
+  private void allocateFirst(Flush flush, long to) {
+    flush.tail.committer.allocatedPosition = to;
+    var _ =
+        files
+            .allocate(flush.tail, flush.from, to)
+            .whenComplete((_, _) -> thread.execute(() -> attempt(flush)));
   }
 
   private void attempt(Flush flush) {

@@ -52,6 +52,7 @@ final class GroupCommit {
   private final ResubmittingTransfers device;
   private final Backlog backlog;
   private final WriteBack writeBack;
+  private final VolumeWatch volume;
   private final Consumer<StoreException> failStore;
   private final DeferredSync deferred = new DeferredSync();
   private final ManyToOneConcurrentLinkedQueue<SegmentTail> dirty =
@@ -91,12 +92,14 @@ final class GroupCommit {
       Collection<Journaled> unsealed,
       Backlog backlog,
       WriteBack writeBack,
+      VolumeWatch volume,
       Consumer<StoreException> failStore) {
     this.device = device;
     this.journal = journal;
     this.unsealed = unsealed;
     this.backlog = backlog;
     this.writeBack = writeBack;
+    this.volume = volume;
     this.failStore = failStore;
   }
 
@@ -253,7 +256,7 @@ final class GroupCommit {
       if (sizeBytes > 0) {
         records = journal.room(sizeBytes);
         tail.committer.putRecords(records, isWriteAhead);
-        isGroupSynced |= !tail.committer.mayBeSyncedLater(journal.generation());
+        isGroupSynced |= !tail.committer.mayBeSyncedLater(journal.generation(), groupStartNanos);
         if (group.isEmpty()) {
           durations.queued().record(groupStartNanos - queuedNanos);
         }
@@ -286,7 +289,9 @@ final class GroupCommit {
       return;
     }
     if (phase == Phase.WRITING) {
-      durations.written().record(System.nanoTime() - phaseStartNanos);
+      long writeNanos = System.nanoTime() - phaseStartNanos;
+      durations.written().record(writeNanos);
+      volume.journalWrites.record(writeNanos);
     }
     if (hasFailed) {
       group.clear();
@@ -304,7 +309,9 @@ final class GroupCommit {
       journal.written(frameBytes);
     }
     if (isSynced) {
-      durations.synced().record(System.nanoTime() - phaseStartNanos);
+      long syncNanos = System.nanoTime() - phaseStartNanos;
+      durations.synced().record(syncNanos);
+      volume.journalSyncs.record(syncNanos);
       journal.synced();
       deferred.endSync();
     } else {

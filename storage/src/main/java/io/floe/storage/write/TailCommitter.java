@@ -27,8 +27,14 @@ final class TailCommitter implements Journaled {
   /// The end of a range in doubt that has not been rewritten yet, or 0. Store thread only.
   private long doubtEnd;
 
+  /// Null unless the segment is synced later. Store thread only.
+  private final @Nullable AppendRate rate;
+
   /// When the tail was queued for a commit group. Whoever queues it writes this first.
   long queuedNanos;
+
+  /// The file's blocks were allocated in advance up to here. Store thread only.
+  long allocatedPosition;
 
   // Guarded by the lock.
 
@@ -57,6 +63,7 @@ final class TailCommitter implements Journaled {
     this.backlog = appends.backlog();
     this.wasRecorded = found.isRecorded();
     this.doubtEnd = doubtEnd;
+    this.rate = found.spec().isSyncedLater() ? new AppendRate() : null;
     this.onDoubtRewritten = onDoubtRewritten;
     this.producerStateAtBase = found.position() == 0 ? found.segment().producerStateAtBase() : null;
   }
@@ -121,8 +128,8 @@ final class TailCommitter implements Journaled {
   }
 
   /// A fenced segment may not, because a sealer relies on its end.
-  boolean mayBeSyncedLater(long generation) {
-    return tail.fence() == null && commits.mayBeSyncedLater(generation);
+  boolean mayBeSyncedLater(long generation, long nowNanos) {
+    return tail.fence() == null && commits.mayBeSyncedLater(generation, nowNanos);
   }
 
   void putRecords(ByteBuffer target, boolean isWriteAhead) {
@@ -147,8 +154,11 @@ final class TailCommitter implements Journaled {
     long evictableBefore = commits.evictablePosition();
     SegmentEnd end;
     synchronized (tail) {
-      commits.endGroup(generation);
+      commits.endGroup(generation, nowNanos);
       end = commits.durable();
+      if (rate != null) {
+        commits.streaming(rate.isHigh(end.position(), appends.streamingBytesMin(), nowNanos));
+      }
       if (isSynced) {
         commits.journalSynced();
       }
@@ -224,10 +234,18 @@ final class TailCommitter implements Journaled {
   }
 
   Flush beginWriteBack() {
+    Flush flush;
+    boolean mustQueue;
     synchronized (tail) {
+      boolean wantedBypass = commits.wantsBypass();
       long to = commits.beginWriteBack().position();
-      return new Flush(tail, commits.writtenPosition(), to, false, true);
+      flush = new Flush(tail, commits.writtenPosition(), to, false, true);
+      mustQueue = wantedBypass && !commits.wantsBypass() && tryQueue();
     }
+    if (mustQueue) {
+      appends.markDirty(tail);
+    }
+    return flush;
   }
 
   /// Puts bytes that the file lacks into a buffer.

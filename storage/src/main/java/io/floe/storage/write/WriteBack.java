@@ -3,12 +3,10 @@ package io.floe.storage.write;
 import io.floe.storage.format.TailJournal;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
@@ -42,8 +40,9 @@ final class WriteBack {
   /// Segments with bytes that no running flush will sync.
   private final DirtySegments<SegmentTail> dirty;
 
-  /// Those of them that acknowledged unsynced writes of their file, and when the first one began.
-  private final SequencedMap<SegmentTail, Long> unsynced = new LinkedHashMap<>();
+  /// Those of them that acknowledged unsynced writes of their file.
+  private final UnsyncedFiles<SegmentTail> unsynced =
+      new UnsyncedFiles<>(DeferredSync.SYNC_DELAY_NANOS, System.nanoTime());
 
   private final SequencedSet<SegmentTail> toBypass = new LinkedHashSet<>();
   private final SequencedSet<SegmentTail> toWriteBack = new LinkedHashSet<>();
@@ -173,20 +172,25 @@ final class WriteBack {
   }
 
   /// Starts the flushes that are due and have room.
-  void start() {
+  ///
+  /// @param holdsBypasses whether bypasses wait for the next round
+  void start(boolean holdsBypasses) {
     SegmentTail tail;
     while ((tail = offered.poll()) != null) {
       toBypass.add(tail);
     }
     // A bypass would depend on the active generation.
-    while (!toBypass.isEmpty() && flushes.hasRoom() && hurriedGeneration < journal.generation()) {
+    while (!holdsBypasses
+        && !toBypass.isEmpty()
+        && flushes.hasRoom()
+        && hurriedGeneration < journal.generation()) {
       startBypass(toBypass.removeFirst());
     }
     while (!toWriteBack.isEmpty() && hasRoomForWriteBack()) {
       startWriteBack(toWriteBack.removeFirst());
     }
     while (nanosUntilSyncIsDue(1) == 0) {
-      startWriteBack(unsynced.firstEntry().getKey());
+      startWriteBack(unsynced.next(System.nanoTime()));
     }
     if (nanosUntilRoundIsDue(1) == 0) {
       startRound();
@@ -226,7 +230,7 @@ final class WriteBack {
 
   private void startWriteBack(SegmentTail tail) {
     if (flushes.isRunning(tail)) {
-      if (unsynced.remove(tail) != null) {
+      if (unsynced.remove(tail)) {
         flushAgain(tail);
       }
     } else if (tail.committer.isDirty()) {
@@ -277,7 +281,8 @@ final class WriteBack {
     return isHurried() ? 0 : dirty.nanosUntilDue(journalFilled(), System.nanoTime(), maxNanos);
   }
 
-  private boolean isHurried() {
+  /// Whether appends wait for write-back, or soon will.
+  boolean isHurried() {
     return isDraining || dirty.needs(hurriedGeneration) || backlog.isWriteBackDue();
   }
 
@@ -290,11 +295,7 @@ final class WriteBack {
   }
 
   private long nanosUntilSyncIsDue(long maxNanos) {
-    if (unsynced.isEmpty() || !flushes.hasRoom()) {
-      return maxNanos;
-    }
-    long dueNanos = unsynced.firstEntry().getValue() + DeferredSync.SYNC_DELAY_NANOS;
-    return Math.clamp(dueNanos - System.nanoTime(), 0, maxNanos);
+    return flushes.hasRoom() ? unsynced.nanosUntilDue(System.nanoTime(), maxNanos) : maxNanos;
   }
 
   /// How long [#start] has nothing to do unless an operation completes, at most `maxNanos`.
@@ -312,7 +313,7 @@ final class WriteBack {
     } else {
       long now = System.nanoTime();
       dirty.add(tail, now);
-      unsynced.putIfAbsent(tail, now);
+      unsynced.add(tail, now);
     }
     count(flush, 1);
     flushes.start(flush);

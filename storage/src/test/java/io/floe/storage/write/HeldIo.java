@@ -35,8 +35,12 @@ final class HeldIo implements StorageIo {
     hold(operation -> false);
   }
 
+  synchronized boolean holds(Predicate<Operation> which) {
+    return held.stream().anyMatch(which);
+  }
+
   synchronized void awaitHeld(Predicate<Operation> which) throws InterruptedException {
-    while (held.stream().noneMatch(which)) {
+    while (!holds(which)) {
       wait();
     }
   }

@@ -475,7 +475,7 @@ class SyncedLaterTest {
     }
 
     byte[] bytesUpTo(long endOffset) {
-      ByteBuffer all = ByteBuffer.allocate(1 << 20);
+      ByteBuffer all = ByteBuffer.allocate(batches.stream().mapToInt(ByteBuffer::remaining).sum());
       for (ByteBuffer batch : batches) {
         if (BatchHeader.nextOffset(batch, 0) <= endOffset) {
           all.put(batch.duplicate());
@@ -495,6 +495,9 @@ class SyncedLaterTest {
     /// Segments that are synced first make every group with them a synced one.
     private final boolean isMixed;
 
+    /// Most batches have more than a block, so that segments begin streaming.
+    private final boolean isBusy;
+
     private final Map<Long, Model> models = new TreeMap<>();
     private int boot;
     private int round;
@@ -503,6 +506,7 @@ class SyncedLaterTest {
       this.root = root;
       this.random = new Random(seed);
       this.isLossKnown = isLossKnown;
+      this.isBusy = seed % 2 == 0;
       this.isMixed = random.nextInt(3) == 0;
     }
 
@@ -595,6 +599,7 @@ class SyncedLaterTest {
         }
         default -> {
           int size = random.nextInt(5) == 0 ? random.nextInt(9_000) : random.nextInt(700);
+          size += isBusy && size % 4 > 0 ? 4_000 : 0;
           ByteBuffer batch = TestLog.batch(size, random.nextLong(), 5);
           long base = log.append(batch);
           model.batches.add(TestLog.stamped(batch, base));

@@ -78,6 +78,7 @@ public final class ResubmittingTransfers {
   private final Slot[] slots;
   private final ArrayDeque<Slot> free;
   private final AtomicLong writtenBytes = new AtomicLong();
+  private long writeOperations;
   private long pauseNanos;
   private boolean areWritesAbandoned;
 
@@ -130,6 +131,11 @@ public final class ResubmittingTransfers {
   /// The bytes of the writes that have ended. Any thread may call it.
   public long writtenBytes() {
     return writtenBytes.get();
+  }
+
+  /// How many writes and syncs have ended.
+  public long writeOperations() {
+    return writeOperations;
   }
 
   /// Resubmits no write from now on: the caller has failed and must leave its files as they are.
@@ -233,6 +239,9 @@ public final class ResubmittingTransfers {
   private void end(Slot slot, int result) {
     if (slot.kind == Kind.WRITE && result > 0) {
       writtenBytes.addAndGet(result);
+    }
+    if (slot.kind != Kind.READ) {
+      writeOperations++;
     }
     slot.file = null;
     slot.memory = MemorySegment.NULL;
