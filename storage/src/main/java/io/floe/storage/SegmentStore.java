@@ -152,6 +152,18 @@ public interface SegmentStore extends AutoCloseable {
   /// The store's directory. Of several, the one with the most room, which takes the next copy.
   Path directory();
 
+  /// The directory of the journal that belongs to [#directory()], which may be that one.
+  default Path journalDirectory() {
+    return directory();
+  }
+
+  /// Whether a probing write has been in flight for seconds. A store whose journal is on another
+  /// volume probes both, because commits do not notice that the segments' volume hangs. Reads only
+  /// memory.
+  default boolean isProbeOverdue() {
+    return false;
+  }
+
   /// Each directory of the store.
   default List<StoreDisk> disks() {
     return List.of(new StoreDisk(this, false));

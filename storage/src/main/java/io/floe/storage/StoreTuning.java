@@ -59,6 +59,12 @@ public record StoreTuning(
         JournalFormat.WRITE_AHEAD);
   }
 
+  /// The time between two writes of a journal's links. It is 3 s by default, so that the three
+  /// writes that outdate a copy take no longer than a node's other directories do.
+  public long linkNanos() {
+    return Math.clamp(idleNanos / 10, 1_000_000, IDLE_NANOS);
+  }
+
   public StoreTuning withWriteBackNanos(long nanos) {
     return with(nanos, format);
   }

@@ -8,6 +8,7 @@ import io.floe.storage.StoreDisk;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +21,11 @@ public final class DiskMetrics implements MetricSource {
   private final SegmentStore store;
   private volatile List<Usage> usages = List.of();
 
+  private volatile List<JournalUsage> journals = List.of();
+
+  /// Of a journal that is not with its segments.
+  private record JournalUsage(String dir, long freeBytes, long sizeBytes) {}
+
   private record Usage(
       StoreDisk disk, FileStore fileSystem, long freeBytes, long sizeBytes, int replicas) {}
 
@@ -30,6 +36,7 @@ public final class DiskMetrics implements MetricSource {
   /// Measures the disks. Blocks.
   public void refresh() throws IOException {
     List<Usage> measured = new ArrayList<>();
+    List<JournalUsage> measuredJournals = new ArrayList<>();
     try {
       for (StoreDisk disk : store.disks()) {
         SegmentStore part = disk.store();
@@ -41,16 +48,29 @@ public final class DiskMetrics implements MetricSource {
                 part.usableBytes(),
                 fileSystem.getTotalSpace(),
                 part.segments().size()));
+        Path journal = part.journalDirectory();
+        if (!journal.equals(part.directory())) {
+          FileStore volume = Files.getFileStore(journal);
+          measuredJournals.add(
+              new JournalUsage(
+                  journal.toString(), volume.getUsableSpace(), volume.getTotalSpace()));
+        }
       }
     } catch (IOException e) {
       usages = List.of();
+      journals = List.of();
       throw e;
     }
     usages = measured;
+    journals = measuredJournals;
   }
 
   @Override
   public void collect(MetricSink sink) {
+    for (JournalUsage journal : journals) {
+      sink.value(Metric.STORE_DIR_FREE_BYTES, (double) journal.freeBytes, journal.dir);
+      sink.value(Metric.STORE_DIR_SIZE_BYTES, (double) journal.sizeBytes, journal.dir);
+    }
     Set<FileStore> counted = new HashSet<>();
     for (Usage usage : usages) {
       SegmentStore part = usage.disk.store();

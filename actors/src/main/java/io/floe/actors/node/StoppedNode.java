@@ -17,6 +17,7 @@ import io.floe.model.StoreIncarnation;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.storage.StoreDirectories;
 import io.floe.storage.StoreException;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.io.FileNames;
 import io.floe.storage.log.DirectoryLock;
 import java.io.IOException;
@@ -170,7 +171,8 @@ final class StoppedNode implements AutoCloseable {
   /// Such a node does not start, and so is no voter.
   private boolean hasOutdatedDirectory() throws StoreException, IOException {
     StoreDirectories recorded = new StoreDirectories(List.of(), Long.MAX_VALUE);
-    return new DirectoryGenerations(dataDir, recorded).load(identity.clusterId()) != null;
+    return new DirectoryGenerations(dataDir, recorded).load(identity.clusterId()) != null
+        || SegmentStores.hasLostJournal(StoreConfig.storeIn(dataDir));
   }
 
   /// Commits this directory to a plan.
@@ -202,7 +204,7 @@ final class StoppedNode implements AutoCloseable {
     DurableFiles.deleteContents(dataDir.resolve(SNAPSHOTS));
     progress.accept("quarantining replicas of node " + id());
     StoreIncarnation incarnation;
-    try (StoppedStore store = new StoppedStore(StoreConfig.storeIn(dataDir))) {
+    try (StoppedStore store = StoppedStore.acceptingLoss(StoreConfig.storeIn(dataDir))) {
       store.quarantine(plan.quarantinedOn(id()), archive.resolve("quarantine"));
       incarnation = store.incarnation();
     }

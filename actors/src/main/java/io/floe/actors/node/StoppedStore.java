@@ -52,20 +52,31 @@ final class StoppedStore implements AutoCloseable {
   private final SegmentStore store;
 
   StoppedStore(Path directory) throws StoreException {
+    this(SegmentStores.openRecorded(settings(directory)));
+  }
+
+  private StoppedStore(SegmentStore store) {
+    this.store = store;
+  }
+
+  /// Opens the store to apply a recovery's plan, which makes the loss of a journal final.
+  static StoppedStore acceptingLoss(Path directory) throws StoreException {
+    return new StoppedStore(SegmentStores.openAcceptingLoss(settings(directory)));
+  }
+
+  private static StoreSettings settings(Path directory) {
     StoreSettings defaults = StoreSettings.of(directory);
-    store =
-        SegmentStores.openRecorded(
-            new StoreSettings(
-                directory,
-                StoreSettings.Io.FILE_CHANNEL,
-                defaults.inflightBytesMax(),
-                defaults.tailCacheBytes(),
-                defaults.writeBackBytes(),
-                defaults.openFilesMax(),
-                defaults.indexIntervalBytes(),
-                defaults.hotFileBytes(),
-                // A pooled file is overwritten later, and the quarantine links to the same file.
-                0));
+    return new StoreSettings(
+        directory,
+        StoreSettings.Io.FILE_CHANNEL,
+        defaults.inflightBytesMax(),
+        defaults.tailCacheBytes(),
+        defaults.writeBackBytes(),
+        defaults.openFilesMax(),
+        defaults.indexIntervalBytes(),
+        defaults.hotFileBytes(),
+        // A pooled file is overwritten later, and the quarantine links to the same file.
+        0);
   }
 
   private StoreLayout layoutOf(SegmentId id) {

@@ -7,12 +7,14 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The settings of a node's store, read from the section `floe`.
 ///
 /// Errors: `IllegalArgumentException` that names the setting.
 final class StoreConfig {
   private static final String DIRS = "floe.store.dirs";
+  private static final String JOURNAL_DIR = "floe.store.journal-dir";
 
   /// Each directory has three threads, and a share of the store's memory.
   private static final int DIRECTORIES_MAX = 64;
@@ -47,7 +49,7 @@ final class StoreConfig {
     Path first = storeIn(dataDir.toAbsolutePath().normalize());
     List<Path> stores = new ArrayList<>();
     for (String name : names) {
-      Path store = storeIn(path(name));
+      Path store = storeIn(path(DIRS, name));
       if (stores.contains(store)) {
         throw new IllegalArgumentException(DIRS + " has " + name + " twice");
       }
@@ -55,17 +57,37 @@ final class StoreConfig {
       stores.forEach(other -> requireApart(store, other));
       stores.add(store);
     }
-    return new StoreDirectories(stores, floe.getBytes("replication.repair-rate"));
+    Path journals = journals(floe.getString("store.journal-dir"), dataDir, stores);
+    return new StoreDirectories(stores, floe.getBytes("replication.repair-rate"), journals);
   }
 
-  private static Path path(String name) {
+  private static @Nullable Path journals(String name, Path dataDir, List<Path> stores) {
+    if (name.isEmpty()) {
+      return null;
+    }
+    Path journals = path(JOURNAL_DIR, name);
+    Path absolute = dataDir.toAbsolutePath().normalize();
+    List<Path> taken = new ArrayList<>(stores);
+    taken.add(storeIn(absolute));
+    MetadataDirectories.ALL.forEach(directory -> taken.add(absolute.resolve(directory)));
+    for (Path other : taken) {
+      if (journals.startsWith(other)) {
+        throw new IllegalArgumentException(
+            "%s is %s, and must be outside %s, whose files the node manages"
+                .formatted(JOURNAL_DIR, name, other));
+      }
+    }
+    return journals;
+  }
+
+  private static Path path(String setting, String name) {
     if (name.isBlank()) {
-      throw new IllegalArgumentException(DIRS + " has an empty entry");
+      throw new IllegalArgumentException(setting + " has an empty entry");
     }
     try {
       return Path.of(name).toAbsolutePath().normalize();
     } catch (InvalidPathException e) {
-      throw new IllegalArgumentException(DIRS + ": " + e.getMessage(), e);
+      throw new IllegalArgumentException(setting + ": " + e.getMessage(), e);
     }
   }
 

@@ -306,7 +306,9 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
 
   private void onTick(long now) {
     tickedNanos = now;
-    if (diskStall.check(now, segment.durableEnd(), segment.endOffset(), rolls.isSuperseded())) {
+    // An overdue probe counts as an append that is not durable.
+    long awaitedEnd = segment.endOffset() + (shared.store().isProbeOverdue() ? 1 : 0);
+    if (diskStall.check(now, segment.durableEnd(), awaitedEnd, rolls.isSuperseded())) {
       String message =
           "the disk is stalled: no write to segment %s completed for %s"
               .formatted(core.segment().id(), shared.diskStallMax());

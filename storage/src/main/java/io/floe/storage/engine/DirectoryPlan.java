@@ -102,7 +102,7 @@ record DirectoryPlan(@Nullable StoreMeta meta, List<Entry> directories) {
     }
   }
 
-  private static @Nullable StoreMeta read(Path directory) throws StoreException, IOException {
+  static @Nullable StoreMeta read(Path directory) throws StoreException, IOException {
     Path file = new StoreLayout(directory).meta();
     try {
       return StoreMeta.decode(ChecksummedFile.readWithRetries(file), file);

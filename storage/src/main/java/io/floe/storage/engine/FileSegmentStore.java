@@ -67,9 +67,9 @@ final class FileSegmentStore implements SegmentStore {
       StoreOpener.Recovered state)
       throws StoreException, IOException {
     this.directory = directory;
-    layout = directory.layout;
-    incarnation = state.meta().incarnation();
-    owner = state.meta().owner();
+    layout = state.volume().layout();
+    incarnation = state.volume().meta().incarnation();
+    owner = state.volume().meta().owner();
     indexIntervalBytes = settings.indexIntervalBytes();
     held = state.held();
     recovered = state.unsealed();
@@ -296,16 +296,31 @@ final class FileSegmentStore implements SegmentStore {
   }
 
   @Override
+  public Path journalDirectory() {
+    return layout.journalDirectory();
+  }
+
+  @Override
+  public boolean isProbeOverdue() {
+    return parts.isProbeOverdue();
+  }
+
+  @Override
   public SegmentReads reads() {
     return parts.reader;
   }
 
   @Override
   public void close() {
+    close(false);
+  }
+
+  /// @param isRemoved whether the directory is empty and leaves the store, with its journal
+  void close(boolean isRemoved) {
     if (isClosed) {
       return;
     }
     isClosed = true;
-    parts.stop();
+    parts.stop(isRemoved);
   }
 }

@@ -12,9 +12,11 @@ import io.floe.storage.StoreSettings;
 import io.floe.storage.StoreTuning;
 import io.floe.storage.engine.MemberStore.Role;
 import io.floe.storage.files.OpenFileBudget;
+import io.floe.storage.format.StoreMeta;
 import io.floe.storage.io.StorageIo;
 import io.floe.storage.write.Disk;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,24 +44,26 @@ final class MultiDirectoryOpener {
 
   private MultiDirectoryOpener() {}
 
+  static SegmentStore open(StoreSettings settings, StoreDirectories directories, IoFactory io)
+      throws StoreException {
+    return open(settings, directories, new JournalPlace.Configured(directories.journals()), io);
+  }
+
   /// @param directories null to open the recorded ones and move nothing
   static SegmentStore open(
-      StoreSettings settings, @Nullable StoreDirectories directories, IoFactory io)
+      StoreSettings settings,
+      @Nullable StoreDirectories directories,
+      JournalPlace journals,
+      IoFactory io)
       throws StoreException {
-    DirectoryPlan plan;
-    try {
-      plan =
-          DirectoryPlan.of(
-              settings.directory(), directories == null ? List.of() : directories.listed());
-    } catch (IOException e) {
-      throw new StoreException(
-          StoreException.Category.IO, "a directory of the store cannot be read: " + e, e);
-    }
+    DirectoryPlan plan =
+        plan(
+            settings.directory(), directories == null ? List.of() : directories.listed(), journals);
     if (plan.directories().size() == 1) {
       StoreTuning tuning = StoreTuning.of(settings);
-      return SegmentStores.open(settings, tuning, () -> io.open(settings, tuning));
+      return StoreOpener.open(settings, tuning, () -> io.open(settings, tuning), journals);
     }
-    List<FileSegmentStore> stores = openAll(OpenFileBudget.fit(settings), plan, io);
+    List<FileSegmentStore> stores = openAll(OpenFileBudget.fit(settings), plan, journals, io);
     try {
       MultiDirectoryStore store = join(plan, stores);
       if (directories != null) {
@@ -75,6 +79,27 @@ final class MultiDirectoryOpener {
     }
   }
 
+  /// Checks every directory and every journal, before any of them is written to.
+  static DirectoryPlan plan(Path first, List<Path> listed, JournalPlace journals)
+      throws StoreException {
+    try {
+      DirectoryPlan plan = DirectoryPlan.of(first, listed);
+      if (plan.meta() == null && journals instanceof JournalPlace.Configured configured) {
+        JournalSearch.requireUnshared(configured.root(), null);
+      }
+      for (DirectoryPlan.Entry entry : plan.directories()) {
+        StoreMeta meta = DirectoryPlan.read(entry.path());
+        if (meta != null) {
+          var _ = JournalSearch.find(entry.path(), meta, journals);
+        }
+      }
+      return plan;
+    } catch (IOException e) {
+      throw new StoreException(
+          StoreException.Category.IO, "a directory of the store cannot be read: " + e, e);
+    }
+  }
+
   /// If the first disk is full, the owner's next raise of the format tries again.
   private static void record(MultiDirectoryStore store) throws StoreException {
     try {
@@ -87,7 +112,8 @@ final class MultiDirectoryOpener {
   }
 
   private static List<FileSegmentStore> openAll(
-      StoreSettings settings, DirectoryPlan plan, IoFactory io) throws StoreException {
+      StoreSettings settings, DirectoryPlan plan, JournalPlace journals, IoFactory io)
+      throws StoreException {
     List<CompletableFuture<FileSegmentStore>> opening = new ArrayList<>();
     StoreIncarnation owner = plan.meta() == null ? null : plan.meta().incarnation();
     for (DirectoryPlan.Entry entry : plan.directories()) {
@@ -95,7 +121,7 @@ final class MultiDirectoryOpener {
         owner = Disk.awaitValue(opening.getFirst()).incarnation();
       }
       StoreSettings share = settings.share(entry.path(), plan.directories().size());
-      opening.add(begin(share, opening.isEmpty() ? null : owner, io));
+      opening.add(begin(share, opening.isEmpty() ? null : owner, journals, io));
     }
     try {
       Disk.awaitValue(CompletableFuture.allOf(opening.toArray(CompletableFuture<?>[]::new)));
@@ -111,12 +137,16 @@ final class MultiDirectoryOpener {
   }
 
   private static CompletableFuture<FileSegmentStore> begin(
-      StoreSettings settings, @Nullable StoreIncarnation owner, IoFactory io) {
+      StoreSettings settings,
+      @Nullable StoreIncarnation owner,
+      JournalPlace journals,
+      IoFactory io) {
     StoreTuning tuning = StoreTuning.of(settings);
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return StoreOpener.openPart(settings, tuning, () -> io.open(settings, tuning), owner);
+            return StoreOpener.openPart(
+                settings, tuning, () -> io.open(settings, tuning), owner, journals);
           } catch (StoreException e) {
             throw new CompletionException(e);
           }

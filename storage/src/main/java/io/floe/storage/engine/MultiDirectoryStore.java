@@ -311,6 +311,21 @@ final class MultiDirectoryStore implements SegmentStore {
     return locations.emptiest().store.directory();
   }
 
+  @Override
+  public Path journalDirectory() {
+    return locations.emptiest().store.journalDirectory();
+  }
+
+  @Override
+  public boolean isProbeOverdue() {
+    for (MemberStore member : members) {
+      if (member.store.isProbeOverdue()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /// A full disk does not count once its unsealed segments have left it.
   @Override
   public @Nullable String shortage() {

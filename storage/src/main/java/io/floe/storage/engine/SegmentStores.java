@@ -10,6 +10,7 @@ import io.floe.storage.io.StorageIo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Opens a data directory as a [SegmentStore].
 public final class SegmentStores {
@@ -35,9 +36,29 @@ public final class SegmentStores {
     return MultiDirectoryOpener.open(settings, directories, SegmentStores::openIo);
   }
 
-  /// Opens a store with all directories that it has recorded, for tools. It moves no segment.
+  /// Opens a store with all directories that it has recorded, for tools. It moves no segment. If it
+  /// [has lost a journal][#hasLostJournal], it shows what the data files have.
   public static SegmentStore openRecorded(StoreSettings settings) throws StoreException {
-    return MultiDirectoryOpener.open(settings, null, SegmentStores::openIo);
+    return MultiDirectoryOpener.open(
+        settings, null, new JournalPlace.Salvaged(false), SegmentStores::openIo);
+  }
+
+  /// As [#openRecorded], but rebuilt journals are kept, so that a node can open the store again.
+  /// The caller must keep the offsets that the lost journals may have had from being used again.
+  public static SegmentStore openAcceptingLoss(StoreSettings settings) throws StoreException {
+    return MultiDirectoryOpener.open(
+        settings, null, new JournalPlace.Salvaged(true), SegmentStores::openIo);
+  }
+
+  /// Whether the operator has given up the journal of a directory, by deleting its link.
+  public static boolean hasLostJournal(Path first) throws StoreException, IOException {
+    for (DirectoryPlan.Entry entry : DirectoryPlan.of(first, List.of()).directories()) {
+      StoreMeta meta = DirectoryPlan.read(entry.path());
+      if (meta != null && JournalSearch.isGivenUp(entry.path(), meta)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// The directories that may hold segments of the store in `first`, beginning with that one; none
@@ -66,6 +87,17 @@ public final class SegmentStores {
   /// As [#open(StoreSettings, StoreTuning)], on an I/O that is opened once the directory is locked.
   public static SegmentStore open(StoreSettings settings, StoreTuning tuning, IoFactory io)
       throws StoreException {
-    return StoreOpener.open(settings, tuning, io);
+    return StoreOpener.open(settings, tuning, io, JournalPlace.RECORDED);
+  }
+
+  /// As [#open(StoreSettings, StoreTuning, IoFactory)], and moves the journal if necessary.
+  ///
+  /// @param journals see [StoreDirectories#journals()]
+  public static SegmentStore open(
+      StoreSettings settings, StoreTuning tuning, IoFactory io, @Nullable Path journals)
+      throws StoreException {
+    JournalPlace place = new JournalPlace.Configured(journals);
+    MultiDirectoryOpener.plan(settings.directory(), List.of(), place);
+    return StoreOpener.open(settings, tuning, io, place);
   }
 }

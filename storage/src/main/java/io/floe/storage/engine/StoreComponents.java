@@ -74,6 +74,8 @@ final class StoreComponents {
   private final MarkTable marks;
   private final SegmentPreparer preparer;
   private final SpaceReserve reserve;
+  private final JournalVolume volume;
+  private final @Nullable LinkWriter links;
 
   /// Assembles the components from the recovered state and starts them.
   StoreComponents(
@@ -83,7 +85,8 @@ final class StoreComponents {
       StoreOpener.Recovered state)
       throws StoreException, IOException {
     this.directory = directory;
-    layout = directory.layout;
+    volume = state.volume();
+    layout = volume.layout();
     thread = directory.thread;
     bootMarker = state.bootMarker();
     held = state.held();
@@ -101,7 +104,7 @@ final class StoreComponents {
     NewSegmentTable newSegments = new NewSegmentTable(layout, disk);
     SegmentCreator creator = new SegmentCreator(layout, disk, pool, newSegments);
     DataFileOpener opener = new DataFileOpener(layout, disk, filesThread, creator, budget);
-    reserve = new SpaceReserve(disk.io(), layout.directory(), layout.reserve());
+    reserve = SpaceReserve.of(disk.io(), layout);
     ReserveWatch reserveWatch =
         new ReserveWatch(reserve, settings, state.journal(), pool, thread, held.tails());
     reserveWatch.poll();
@@ -164,9 +167,9 @@ final class StoreComponents {
             chunks);
     seals = new GroupedTasks<>(maintenance, Math.min(GROUP_MAX, budget.createdMax()), sealer::seal);
     scrubber = new Scrubber(layout, disk, maintenance, held, marks);
-    thread.adopt(appends, reserve, this::onFailure, this::onCleanEnd);
-    metaFile = new StoreMetaFile(directory, state.meta(), appends, filesThread);
-    metaFile.useFormat(state.meta().isWriteAhead() ? JournalFormat.WRITE_AHEAD : tuning.format());
+    thread.adopt(appends, reserve.ofJournal(), this::onFailure, this::onCleanEnd);
+    metaFile = new StoreMetaFile(directory, volume.meta(), appends, filesThread);
+    metaFile.useFormat(volume.meta().isWriteAhead() ? JournalFormat.WRITE_AHEAD : tuning.format());
     Checkpointer checkpointer =
         new Checkpointer(layout, tuning, thread, state.backlog(), disk, held.unsealed());
     filesThread.start(
@@ -181,6 +184,14 @@ final class StoreComponents {
             reserveWatch,
             checkpointer));
     maintenance.start("floe-store-maintenance", List.of(pool));
+    links = volume.isElsewhere() ? new LinkWriter(volume, thread, tuning.linkNanos()) : null;
+    if (links != null) {
+      links.start();
+    }
+  }
+
+  boolean isProbeOverdue() {
+    return links != null && links.isOverdue();
   }
 
   private void pruneWhenIdle() {
@@ -193,6 +204,7 @@ final class StoreComponents {
 
   private void onCleanEnd() {
     reserve.free();
+    reserve.ofJournal().free();
     try {
       bootMarker.end();
     } catch (IOException e) {
@@ -229,15 +241,36 @@ final class StoreComponents {
   }
 
   /// Blocks until the threads have ended, and unlocks the directory.
-  void stop() {
+  ///
+  /// @param isRemoved see [FileSegmentStore#close(boolean)]
+  void stop(boolean isRemoved) {
     maintenance.stop().join();
     // After the maintenance thread, for which a scrub may be waiting.
     scrubber.close();
     // A failure is logged, and leaves the rest to the next recovery.
     appends.drain().exceptionally(_ -> null).join();
     filesThread.stop().join();
+    if (links != null) {
+      links.stop();
+      if (isRemoved) {
+        takeJournalBack();
+      }
+    }
     directory.stopIo();
     reader.close();
+    volume.unlock();
     directory.unlock();
+  }
+
+  /// Without segments, nothing writes to the journal any more.
+  private void takeJournalBack() {
+    try {
+      volume.settleIn(layout.directory());
+    } catch (StoreException | IOException e) {
+      LOG.atWarn()
+          .addKeyValue("path", layout.journalDirectory())
+          .addKeyValue("cause", e.getMessage())
+          .log("cannot remove the journal of the emptied directory; delete both together");
+    }
   }
 }

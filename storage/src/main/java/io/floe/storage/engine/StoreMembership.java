@@ -93,7 +93,7 @@ final class StoreMembership {
       member.role = Role.DRAINING;
       throw e;
     }
-    member.store.close();
+    member.store.close(true);
     LOG.atInfo()
         .addKeyValue("path", member.store.directory())
         .log("the directory is empty and no longer used; it can be removed");

@@ -50,7 +50,7 @@ final class StoreMetaFile {
     if (format == JournalFormat.WRITE_AHEAD && !meta.isWriteAhead()) {
       // This much needs no write, which a full disk may refuse.
       useFormat(JournalFormat.SMALL_APPENDS);
-      write(new StoreMeta(incarnation, true));
+      write(new StoreMeta(incarnation, true).withJournal(meta.journal()));
     }
     Disk.awaitValue(appends.raiseFormat(format));
   }
@@ -59,7 +59,7 @@ final class StoreMetaFile {
   /// the write's turn comes.
   CompletableFuture<Void> recordOthers(Supplier<List<StoreMeta.Directory>> others) {
     return filesThread.submit(
-        () -> write(new StoreMeta(incarnation, true, incarnation, others.get())));
+        () -> write(new StoreMeta(incarnation, true, incarnation, others.get(), meta.journal())));
   }
 
   private void write(StoreMeta next) throws StoreException {

@@ -22,6 +22,7 @@ import io.floe.storage.read.ChunkPool;
 import io.floe.storage.read.StoredSegment;
 import io.floe.storage.read.TailCache;
 import io.floe.storage.recovery.FenceTable;
+import io.floe.storage.recovery.JournalRebuild;
 import io.floe.storage.recovery.JournalRecovery;
 import io.floe.storage.recovery.MarkTable;
 import io.floe.storage.recovery.StoreRecovery;
@@ -51,7 +52,7 @@ final class StoreOpener {
 
   /// The state that a running store takes over from recovery.
   record Recovered(
-      StoreMeta meta,
+      JournalVolume volume,
       TailJournal journal,
       BootMarker bootMarker,
       Backlog backlog,
@@ -62,7 +63,8 @@ final class StoreOpener {
       List<RecoveredSegment> unsealed) {}
 
   /// What the directory is opened as.
-  private record Expected(boolean isAlone, @Nullable StoreIncarnation owner) {}
+  private record Expected(
+      boolean isAlone, @Nullable StoreIncarnation owner, JournalPlace journal) {}
 
   private final StoreLayout layout;
   private final Disk disk;
@@ -72,6 +74,7 @@ final class StoreOpener {
   private final MarkTable marks;
   private final FenceTable fences;
   private final List<RecoveredSegment> recovered = new ArrayList<>();
+  private @Nullable JournalVolume volume;
 
   private StoreOpener(StoreLayout layout, Disk disk, StoreSettings settings) {
     this.layout = layout;
@@ -86,9 +89,13 @@ final class StoreOpener {
 
   /// Opens a store that has one directory.
   static SegmentStore open(
-      StoreSettings requested, StoreTuning tuning, SegmentStores.IoFactory ioFactory)
+      StoreSettings requested,
+      StoreTuning tuning,
+      SegmentStores.IoFactory ioFactory,
+      JournalPlace journal)
       throws StoreException {
-    return open(OpenFileBudget.fit(requested), tuning, ioFactory, new Expected(true, null));
+    return open(
+        OpenFileBudget.fit(requested), tuning, ioFactory, new Expected(true, null, journal));
   }
 
   /// Opens one of a store's directories.
@@ -98,9 +105,10 @@ final class StoreOpener {
       StoreSettings settings,
       StoreTuning tuning,
       SegmentStores.IoFactory ioFactory,
-      @Nullable StoreIncarnation owner)
+      @Nullable StoreIncarnation owner,
+      JournalPlace journal)
       throws StoreException {
-    return open(settings, tuning, ioFactory, new Expected(false, owner));
+    return open(settings, tuning, ioFactory, new Expected(false, owner, journal));
   }
 
   private static FileSegmentStore open(
@@ -111,16 +119,19 @@ final class StoreOpener {
       throws StoreException {
     try {
       StoreDirectory directory = StoreDirectory.open(settings, ioFactory);
+      StoreOpener opener = null;
       try {
-        Recovered state =
-            new StoreOpener(directory.layout, directory.disk, settings)
-                .recover(settings, tuning, expected);
+        opener = new StoreOpener(directory.layout, directory.disk, settings);
+        Recovered state = opener.recover(settings, tuning, expected);
         return new FileSegmentStore(directory, settings, tuning, state);
       } catch (StoreException | IOException | RuntimeException e) {
         if (directory.thread.failure() != null) {
           distrustUnsynced(directory, e);
         }
         directory.stopIo();
+        if (opener != null && opener.volume != null) {
+          opener.volume.unlock();
+        }
         directory.unlock();
         throw e;
       }
@@ -148,7 +159,11 @@ final class StoreOpener {
     StoreMeta meta =
         StoreMeta.decode(ChecksummedFile.readWithRetries(layout.meta()), layout.meta());
     require(expected, meta);
-    JournalRecovery journal = new JournalRecovery(layout, disk, meta.incarnation().value());
+    Path found = JournalSearch.find(layout.directory(), meta, expected.journal);
+    JournalVolume placed =
+        new JournalVolume(
+            layout.directory(), meta, found == null ? layout.directory() : found, disk);
+    volume = placed;
     StoreMarks oldMarks =
         Files.exists(layout.marks()) ? readMarks() : new StoreMarks(new TreeMap<>());
     // A killed process may have left the names of the fence files unsynced.
@@ -156,9 +171,16 @@ final class StoreOpener {
     // Read before recovery writes anything, so that an unsupported version leaves the store as it
     // is.
     Collection<StoreFences.Entry> oldFences = fences.load();
-    BootMarker bootMarker = new BootMarker(layout, disk, disk.io());
+    // The marker names the volume that the journal was written on, so it is read before a move.
+    boolean wasMachineDown = new BootMarker(placed.layout(), disk, disk.io()).wasMachineDown();
+    if (found == null) {
+      new JournalRebuild(layout, disk).run(meta.incarnation().value(), tuning.journalBytes());
+    }
+    place(placed, expected.journal, found == null);
+    JournalRecovery journal =
+        new JournalRecovery(placed.layout(), disk, meta.incarnation().value());
     StoreRecovery recovery = new StoreRecovery(layout, disk, pool, journal.records(), oldMarks);
-    recovery.run(bootMarker.wasMachineDown(), StoreCheckpoint.load(layout.checkpoint()), settings);
+    recovery.run(wasMachineDown, StoreCheckpoint.load(layout.checkpoint()), settings);
     journal.eraseTornBlocks();
     deleteScratchFiles();
     held.addSealed(recovery.sealed());
@@ -166,15 +188,24 @@ final class StoreOpener {
     recovery.recovered().forEach(this::adopt);
     adoptFences(oldFences);
     return new Recovered(
-        meta,
+        placed,
         journal.nextGeneration(tuning.journalBytes()),
-        bootMarker,
+        new BootMarker(placed.layout(), disk, disk.io()),
         backlog,
         pool,
         held,
         marks,
         fences,
         List.copyOf(recovered));
+  }
+
+  private void place(JournalVolume journal, JournalPlace place, boolean isRebuilt)
+      throws StoreException, IOException {
+    if (place instanceof JournalPlace.Configured configured) {
+      journal.settleIn(configured.directoryOf(layout.directory(), journal.meta().incarnation()));
+    } else if (!isRebuilt || place.equals(new JournalPlace.Salvaged(true))) {
+      journal.settleIn(journal.layout().journalDirectory());
+    }
   }
 
   private void require(Expected expected, StoreMeta meta) throws StoreException {

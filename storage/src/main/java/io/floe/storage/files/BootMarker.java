@@ -13,12 +13,12 @@ import java.util.List;
 
 /// Tells recovery whether written but unsynced bytes may have been lost.
 ///
-/// The file `boot` holds the ids of the machine's boot and of the volume's mount. It exists from
-/// before the first unsynced write until the store closes cleanly. If the next process finds the
-/// current ids, only a process died and the kernel still has every byte. After a failed write or
-/// sync the kernel may drop those bytes, so the file is renamed to `unsynced` and the next recovery
-/// puts them in doubt. A volume that refuses this rename must be mounted again, which changes its
-/// id.
+/// The file `boot` holds the ids of the machine's boot and of the mounts of the segments' and the
+/// journal's volumes. It exists from before the first unsynced write until the store closes
+/// cleanly. If the next process finds the current ids, only a process died and the kernel still has
+/// every byte. After a failed write or sync the kernel may drop those bytes, so the file is renamed
+/// to `unsynced` and the next recovery puts them in doubt. A volume that refuses this rename must
+/// be mounted again, which changes its id.
 ///
 /// Thread-safety: [#wasMachineDown()] and [#distrust()] during recovery, [#begin()] the files
 /// thread, [#fail()] and [#end()] the store thread.
@@ -56,7 +56,8 @@ public final class BootMarker {
   }
 
   private String currentIds() {
-    return io.bootId() + " " + io.mountId(layout.directory());
+    String ids = io.bootId() + " " + io.mountId(layout.directory());
+    return layout.isJournalElsewhere() ? ids + " " + io.mountId(layout.journalDirectory()) : ids;
   }
 
   /// Bytes are about to be written that are synced later. What was doubted before is marked by now.

@@ -31,6 +31,9 @@ public final class JournalAllocator implements MaintenanceThread.Duty {
   /// The load enlarges the journal only while it is a small part of the free space.
   private static final int FREE_SHARE = 16;
 
+  /// The same on a device that has no segments: both files then take at most a third of it.
+  private static final int FREE_SHARE_OWN_DEVICE = 4;
+
   private static final long MEASURE_NANOS = MaintenanceThread.IDLE_MILLIS * 1_000_000;
 
   private final StoreLayout layout;
@@ -102,7 +105,8 @@ public final class JournalAllocator implements MaintenanceThread.Duty {
 
   private long affordableBytes() {
     try {
-      return disk.io().usableBytes(layout.directory()) / FREE_SHARE;
+      return disk.io().usableBytes(layout.journalDirectory())
+          / (journal.isOnOtherDevice() ? FREE_SHARE_OWN_DEVICE : FREE_SHARE);
     } catch (IOException e) {
       // Also for want of a descriptor.
       return 0;

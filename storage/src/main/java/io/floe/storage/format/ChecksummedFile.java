@@ -35,7 +35,7 @@ public final class ChecksummedFile {
 
   /// What a file holds. The numbers are on disk.
   public enum Kind {
-    META(1, "store", 3),
+    META(1, "store", 4),
     DESCRIPTOR(2, "segment descriptor", 1),
     FOOTER(3, "segment footer", 1),
     MARKS(4, "marks file", 1),
@@ -46,7 +46,8 @@ public final class ChecksummedFile {
     GENERATION(9, "generation file", 1),
     LAST_START(10, "record of the last start", 1),
     PEERS(11, "list of peers", 1),
-    CLAIM(12, "claim of another cluster", 1);
+    CLAIM(12, "claim of another cluster", 1),
+    JOURNAL_LINK(13, "journal link", 1);
 
     final short number;
     private final String format;

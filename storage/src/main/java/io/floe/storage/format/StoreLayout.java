@@ -1,6 +1,7 @@
 package io.floe.storage.format;
 
 import io.floe.model.SegmentId;
+import io.floe.model.StoreIncarnation;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.OptionalLong;
@@ -18,7 +19,8 @@ import java.util.OptionalLong;
 /// new-segments             descriptors of segments that have no files yet
 /// checkpoint               how far unsealed segments need not be read by the next opening
 /// reserve.tmp              disk space that is held back for what only the journal has
-/// tail-0.journal, tail-1…  the tail journal
+/// tail-0.journal, tail-1…  the tail journal, unless store.meta names another directory for it
+/// journal.link             here and in that directory: ties the two together
 /// segments/<2 hex>/<id>.log      batches, nothing else
 /// segments/<2 hex>/<id>.open     spec and producer table of a segment without a footer
 /// segments/<2 hex>/<id>.footer   of a sealed one
@@ -31,7 +33,11 @@ import java.util.OptionalLong;
 ///
 /// Ids are allocated in order, and 256 neighbours share a directory: opening many segments at once
 /// then syncs few directories.
-public record StoreLayout(Path directory) {
+///
+/// @param journalDirectory has the journal's files
+public record StoreLayout(Path directory, Path journalDirectory) {
+  private static final String JOURNAL_PREFIX = "journal-";
+
   public static final String LOG = ".log";
   public static final String OPEN = ".open";
   public static final String FOOTER = ".footer";
@@ -42,6 +48,29 @@ public record StoreLayout(Path directory) {
 
   /// Copies of the file with the fences.
   public static final int FENCES = 2;
+
+  /// Of a store that has its journal with its segments, or for other files than the journal's.
+  public StoreLayout(Path directory) {
+    this(directory, directory);
+  }
+
+  /// The journal's directory for one directory of a store, under `floe.store.journal-dir`.
+  public static Path journalIn(Path root, StoreIncarnation incarnation) {
+    return root.resolve(JOURNAL_PREFIX + incarnation);
+  }
+
+  public static boolean isJournalDirectory(Path path) {
+    return String.valueOf(path.getFileName()).startsWith(JOURNAL_PREFIX);
+  }
+
+  /// The [JournalLink] of a store's directory, or of its journal's.
+  public static Path linkIn(Path side) {
+    return side.resolve("journal.link");
+  }
+
+  public boolean isJournalElsewhere() {
+    return !journalDirectory.equals(directory);
+  }
 
   public Path lock() {
     return directory.resolve("LOCK");
@@ -80,7 +109,7 @@ public record StoreLayout(Path directory) {
   }
 
   public Path journal(int number) {
-    return directory.resolve("tail-" + number + ".journal");
+    return journalDirectory.resolve("tail-" + number + ".journal");
   }
 
   public Path segments() {

@@ -52,6 +52,7 @@ public final class TailJournal {
   /// Read by the thread that grows the files.
   private volatile long capacityBytes;
 
+  private boolean isOnOtherDevice;
   private int active;
   private long generation;
   private long group;
@@ -87,6 +88,16 @@ public final class TailJournal {
 
   public void capacityBytes(long bytes) {
     capacityBytes = bytes;
+  }
+
+  /// Whether the files are on another device than the segments, so that the two do not share
+  /// bandwidth. It is set before the store starts. Any thread.
+  public boolean isOnOtherDevice() {
+    return isOnOtherDevice;
+  }
+
+  public void isOnOtherDevice(boolean isOther) {
+    isOnOtherDevice = isOther;
   }
 
   public StorageFile[] files() {

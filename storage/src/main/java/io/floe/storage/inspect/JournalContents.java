@@ -23,8 +23,9 @@ record JournalContents(TailJournalReader records, Map<Long, List<ByteWindow.Over
   /// Reads each file whole and only once, because a running store keeps changing them.
   static JournalContents read(StoreLayout layout) throws StoreException, IOException {
     StoreMeta meta = StoreMeta.decode(ChecksummedFile.read(layout.meta()), layout.meta());
+    StoreLayout files = new StoreLayout(layout.directory(), directory(layout, meta));
     TailJournalReader records =
-        new TailJournalReader(file(layout.journal(0), meta), file(layout.journal(1), meta));
+        new TailJournalReader(file(files.journal(0), meta), file(files.journal(1), meta));
     Map<Long, List<ByteWindow.Overlay>> images = new HashMap<>();
     records.replay(
         (segment, position, bytes) -> {
@@ -35,6 +36,10 @@ record JournalContents(TailJournalReader records, Map<Long, List<ByteWindow.Over
               .add(new ByteWindow.Overlay(position, image));
         });
     return new JournalContents(records, images);
+  }
+
+  private static Path directory(StoreLayout layout, StoreMeta meta) {
+    return meta.journal() == null ? layout.directory() : meta.journal();
   }
 
   private static JournalFile file(Path path, StoreMeta meta) throws StoreException, IOException {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Errors: `LOCKED` when somebody has it.
 public final class DirectoryLock implements AutoCloseable {
-  private static final String NAME = "lock";
+  public static final String NAME = "lock";
 
   private final FileChannel channel;
 

@@ -15,6 +15,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
 import org.slf4j.Logger;
@@ -43,6 +44,38 @@ public final class JournalRecovery {
       } finally {
         disk.io().close(file);
       }
+    }
+  }
+
+  /// Copies both files with any damage that they have. The caller syncs the directory.
+  public static void copy(StoreLayout from, StoreLayout to, Disk disk)
+      throws StoreException, IOException {
+    MemorySegment window = AlignedMemory.allocate(Arena.ofAuto(), JournalFile.WINDOW_BYTES);
+    for (int i = 0; i < 2; i++) {
+      StorageFile source = disk.openBlocks(from.journal(i), StorageIo.Mode.CREATE);
+      try {
+        // The kernel reports a failed write of the previous process only to a sync.
+        disk.sync(source);
+        copy(source, to.journal(i), window, disk);
+      } finally {
+        disk.io().close(source);
+      }
+    }
+  }
+
+  private static void copy(StorageFile source, Path path, MemorySegment window, Disk disk)
+      throws StoreException, IOException {
+    long sizeBytes = AlignedMemory.roundDown(Files.size(source.path()), Disk.BLOCK_BYTES);
+    StorageFile target = disk.openBlocks(path, StorageIo.Mode.CREATE);
+    try {
+      for (long position = 0; position < sizeBytes; position += window.byteSize()) {
+        MemorySegment part = window.asSlice(0, Math.min(window.byteSize(), sizeBytes - position));
+        var _ = read(disk, source, position, part);
+        disk.write(target, position, part);
+      }
+      disk.sync(target);
+    } finally {
+      disk.io().close(target);
     }
   }
 
@@ -77,10 +110,10 @@ public final class JournalRecovery {
         file.path(),
         incarnation,
         fileBytes,
-        (position, sizeBytes) -> read(file, position, window.asSlice(0, sizeBytes)));
+        (position, sizeBytes) -> read(disk, file, position, window.asSlice(0, sizeBytes)));
   }
 
-  private ByteBuffer read(StorageFile file, long start, MemorySegment memory)
+  private static ByteBuffer read(Disk disk, StorageFile file, long start, MemorySegment memory)
       throws StoreException {
     BitSet unreadable =
         UnreadableBlocks.readAround(
@@ -124,13 +157,19 @@ public final class JournalRecovery {
   /// It skips a number, so that no later recovery takes images from the generation that was just
   /// read: the files are synced, and batches that this recovery cut off must not return.
   public TailJournal nextGeneration(long sizeBytes) throws StoreException, IOException {
-    return new TailJournal(
-        incarnation,
-        files,
-        1 - journal.currentFile(),
-        journal.generation() == 0 ? 1 : journal.generation() + 2,
-        journal.lastGroup() + 1,
-        grow(sizeBytes));
+    TailJournal next =
+        new TailJournal(
+            incarnation,
+            files,
+            1 - journal.currentFile(),
+            journal.generation() == 0 ? 1 : journal.generation() + 2,
+            journal.lastGroup() + 1,
+            grow(sizeBytes));
+    next.isOnOtherDevice(
+        layout.isJournalElsewhere()
+            && !Files.getAttribute(layout.directory(), "unix:dev")
+                .equals(Files.getAttribute(layout.journalDirectory(), "unix:dev")));
+    return next;
   }
 
   /// Extends a file that is missing or short. On a full disk the size that both have is enough,
@@ -145,7 +184,7 @@ public final class JournalRecovery {
         if (contents[i].sizeBytes() < capacity) {
           disk.prewrite(files[i], contents[i].sizeBytes(), capacity);
           disk.sync(files[i]);
-          disk.syncDirectory(layout.directory());
+          disk.syncDirectory(layout.journalDirectory());
         }
       }
       return capacity;

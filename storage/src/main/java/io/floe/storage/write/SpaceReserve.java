@@ -1,5 +1,6 @@
 package io.floe.storage.write;
 
+import io.floe.storage.format.StoreLayout;
 import io.floe.storage.io.FileNames;
 import io.floe.storage.io.StorageFile;
 import io.floe.storage.io.StorageIo;
@@ -21,6 +22,8 @@ import org.slf4j.LoggerFactory;
 /// that copies on write, a snapshot would keep its blocks. There the file has no name, and the end
 /// of the process frees it.
 ///
+/// A journal in another directory has a second reserve there, if its overwrites need space.
+///
 /// Thread-safety: [#poll] one thread at a time; the rest any thread. Source: ADRs 40 and 55.
 public final class SpaceReserve {
   /// The least size where overwrites need space: both files of a new journal.
@@ -35,6 +38,7 @@ public final class SpaceReserve {
   private final Path directory;
   private final Path path;
   private final boolean overwritesInPlace;
+  private final @Nullable SpaceReserve ofJournal;
   private volatile @Nullable String shortage;
 
   // Guarded by this.
@@ -42,15 +46,35 @@ public final class SpaceReserve {
   private long heldBytes;
 
   public SpaceReserve(StorageIo io, Path directory, Path path) {
+    this(io, directory, path, null);
+  }
+
+  private SpaceReserve(StorageIo io, Path directory, Path path, @Nullable SpaceReserve ofJournal) {
+    this.ofJournal = ofJournal;
     this.io = io;
     this.directory = directory;
     this.path = path;
     this.overwritesInPlace = io.overwritesInPlace(directory);
   }
 
+  public static SpaceReserve of(StorageIo io, StoreLayout layout) {
+    Path journal = layout.journalDirectory();
+    SpaceReserve ofJournal =
+        layout.isJournalElsewhere()
+            ? new SpaceReserve(io, journal, new StoreLayout(journal).reserve())
+            : null;
+    return new SpaceReserve(io, layout.directory(), layout.reserve(), ofJournal);
+  }
+
+  /// The reserve on the journal's volume.
+  public SpaceReserve ofJournal() {
+    return ofJournal == null ? this : ofJournal;
+  }
+
   /// Why appends are refused, or null if they are not.
   public @Nullable String shortage() {
-    return shortage;
+    String own = shortage;
+    return own != null || ofJournal == null ? own : ofJournal.shortage;
   }
 
   /// Whether a write of the journal never needs space.
@@ -61,6 +85,11 @@ public final class SpaceReserve {
   /// Gives up, takes or enlarges the reserve as the free space demands. Returns whether a shortage
   /// has ended.
   public boolean poll(long neededBytes) throws IOException {
+    boolean hasEnded = ofJournal != null && !ofJournal.overwritesInPlace && ofJournal.poll(0);
+    return pollOwn(neededBytes) || hasEnded;
+  }
+
+  private boolean pollOwn(long neededBytes) throws IOException {
     long wantedBytes =
         overwritesInPlace ? neededBytes : Math.max(neededBytes, COPY_ON_WRITE_BYTES_MIN);
     long usableBytes;

@@ -69,7 +69,7 @@ class StoreVersionsTest {
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
-      names = {"GENERATION", "LAST_START", "PEERS", "CLAIM"})
+      names = {"GENERATION", "LAST_START", "PEERS", "CLAIM", "JOURNAL_LINK"})
   void refusesEachKindOfFile(Kind kind) throws Exception {
     StoreLayout layout = layout();
     Path file =
@@ -82,10 +82,10 @@ class StoreVersionsTest {
           case BOOT -> layout.boot();
           case CHECKPOINT -> layout.checkpoint();
           case NEW_SEGMENTS -> layout.newSegments();
-          case GENERATION, LAST_START, PEERS, CLAIM ->
-              throw new AssertionError("only a node reads " + kind);
+          case GENERATION, LAST_START, PEERS, CLAIM, JOURNAL_LINK ->
+              throw new AssertionError("this store has no " + kind);
         };
-    int supported = kind == Kind.META ? 3 : 1;
+    int supported = kind == Kind.META ? 4 : 1;
     setVersion(file, supported + 1);
 
     assertRefused(

@@ -220,9 +220,9 @@ class FormatTest {
 
   @Test
   void refusesAnotherVersionAndAnotherKind() {
-    assertThatThrownBy(() -> StoreMeta.decode(envelope(4, 1, "0102030405060708"), "store.meta"))
+    assertThatThrownBy(() -> StoreMeta.decode(envelope(5, 1, "0102030405060708"), "store.meta"))
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("store.meta: store has format version 4")
+        .hasMessageContaining("store.meta: store has format version 5")
         .extracting(e -> ((StoreException) e).category())
         .isEqualTo(StoreException.Category.UNSUPPORTED_VERSION);
     assertThatThrownBy(() -> StoreMarks.decode(envelope(1, 1, "0102030405060708"), "marks"))
