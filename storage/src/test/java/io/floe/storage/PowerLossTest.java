@@ -28,7 +28,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -83,8 +82,9 @@ class PowerLossTest {
     TestLogging.quiet();
   }
 
-  @Test
-  void keepsWhatWasReportedDurableThroughLossesOfPower() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void keepsWhatWasReportedDurableThroughLossesOfPower(boolean hasJournalVolume) throws Exception {
     Long one = Long.getLong("floe.test.seed");
     long first =
         Long.getLong(
@@ -93,7 +93,7 @@ class PowerLossTest {
     for (long seed = first; seed < first + count; seed++) {
       TestLogging.forget();
       try {
-        run(seed, io -> io);
+        run(seed, hasJournalVolume, io -> io);
       } catch (AssertionError | Exception e) {
         throw new AssertionError(
             "history failed; rerun with -Dfloe.test.seed="
@@ -118,7 +118,7 @@ class PowerLossTest {
   void noticesAStoreThatReportsWhatItDidNotSync(String unsynced) throws Exception {
     for (long seed = 1; seed <= 10L * HISTORIES; seed++) {
       try {
-        run(seed, io -> new LyingIo(io, unsynced));
+        run(seed, false, io -> new LyingIo(io, unsynced));
       } catch (AssertionError | StoreException e) {
         return;
       }
@@ -127,10 +127,25 @@ class PowerLossTest {
         10 * HISTORIES + " histories without a sync of " + unsynced + " passed");
   }
 
-  private void run(long seed, UnaryOperator<StorageIo> disk) throws Exception {
+  /// Nothing on one device is made durable by a sync of the other.
+  @ParameterizedTest
+  @ValueSource(strings = {"volume./.*[.]journal$", "volume./journal-[0-9a-f]+$", "[0-9]+[.]log$"})
+  void noticesAMissingSyncOnEitherDevice(String unsynced) throws Exception {
+    for (long seed = 1; seed <= 10L * HISTORIES; seed++) {
+      try {
+        run(seed, true, io -> new LyingIo(io, unsynced));
+      } catch (AssertionError | StoreException e) {
+        return;
+      }
+    }
+    throw new AssertionError("all histories without a sync of " + unsynced + " passed");
+  }
+
+  private void run(long seed, boolean hasJournalVolume, UnaryOperator<StorageIo> disk)
+      throws Exception {
     Path root = directory.resolve("h" + seed);
     Files.createDirectories(root);
-    new History(root, seed, disk).run();
+    new History(root, seed, hasJournalVolume, disk).run();
     deleteAll(root);
   }
 
@@ -183,11 +198,13 @@ class PowerLossTest {
     private long nextId = 1;
     private int round;
 
+    private final JournalVolumes volumes;
     private final long seed;
     private final UnaryOperator<StorageIo> disk;
 
     /// @param disk what the store gets instead of a disk
-    History(Path root, long seed, UnaryOperator<StorageIo> disk) {
+    History(Path root, long seed, boolean hasJournalVolume, UnaryOperator<StorageIo> disk) {
+      this.volumes = new JournalVolumes(hasJournalVolume ? root : null, seed);
       this.seed = seed;
       this.disk = disk;
       this.root = root;
@@ -221,7 +238,7 @@ class PowerLossTest {
     }
 
     private SegmentStore open(StorageIo io) throws StoreException {
-      return SegmentStores.open(settings(), tuning(seed), () -> disk.apply(io));
+      return SegmentStores.open(settings(), tuning(seed), () -> disk.apply(io), volumes.next());
     }
 
     private FaultyIo faulty() {
@@ -259,7 +276,7 @@ class PowerLossTest {
       }
       cutter.join();
       io.close();
-      io.applyPowerLoss(policy());
+      io.applyPowerLoss(volumes.loss(this::policy));
     }
 
     private void work() throws Exception {
@@ -288,7 +305,7 @@ class PowerLossTest {
         }
         model.log = null;
       }
-      io.applyPowerLoss(policy());
+      io.applyPowerLoss(volumes.loss(this::policy));
     }
 
     private void sealRecovered(SegmentStore store) throws Exception {

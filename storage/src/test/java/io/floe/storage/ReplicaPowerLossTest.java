@@ -30,7 +30,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,8 +57,9 @@ class ReplicaPowerLossTest {
     TestLogging.quiet();
   }
 
-  @Test
-  void keepsWhatAReplicaPromised() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void keepsWhatAReplicaPromised(boolean hasJournalVolume) throws Exception {
     Long one = Long.getLong("floe.test.seed");
     long first =
         Long.getLong(
@@ -68,7 +68,7 @@ class ReplicaPowerLossTest {
     for (long seed = first; seed < first + count; seed++) {
       TestLogging.forget();
       try {
-        run(seed, io -> io);
+        run(seed, hasJournalVolume, io -> io);
       } catch (AssertionError | Exception e) {
         throw new AssertionError(
             "history failed; rerun with -Dfloe.test.seed="
@@ -93,7 +93,7 @@ class ReplicaPowerLossTest {
   void noticesAStoreThatReportsWhatItDidNotSync(String unsynced) throws Exception {
     for (long seed = 1; seed <= 10L * HISTORIES; seed++) {
       try {
-        run(seed, io -> new LyingIo(io, unsynced));
+        run(seed, false, io -> new LyingIo(io, unsynced));
       } catch (AssertionError | StoreException e) {
         return;
       }
@@ -102,10 +102,11 @@ class ReplicaPowerLossTest {
         10 * HISTORIES + " histories without a sync of " + unsynced + " passed");
   }
 
-  private void run(long seed, UnaryOperator<StorageIo> disk) throws Exception {
+  private void run(long seed, boolean hasJournalVolume, UnaryOperator<StorageIo> disk)
+      throws Exception {
     Path root = directory.resolve("h" + seed);
     Files.createDirectories(root);
-    new History(root, seed, disk).run();
+    new History(root, seed, hasJournalVolume, disk).run();
     deleteAll(root);
   }
 
@@ -213,11 +214,13 @@ class ReplicaPowerLossTest {
     private long nextId = 1;
     private int round;
 
+    private final JournalVolumes volumes;
     private final long seed;
     private final UnaryOperator<StorageIo> disk;
 
     /// @param disk what the store gets instead of a disk
-    History(Path root, long seed, UnaryOperator<StorageIo> disk) {
+    History(Path root, long seed, boolean hasJournalVolume, UnaryOperator<StorageIo> disk) {
+      this.volumes = new JournalVolumes(hasJournalVolume ? root : null, seed);
       this.seed = seed;
       this.disk = disk;
       this.root = root;
@@ -251,7 +254,8 @@ class ReplicaPowerLossTest {
     }
 
     private SegmentStore open(StorageIo io) throws StoreException {
-      return SegmentStores.open(settings(), PowerLossTest.tuning(seed), () -> disk.apply(io));
+      return SegmentStores.open(
+          settings(), PowerLossTest.tuning(seed), () -> disk.apply(io), volumes.next());
     }
 
     private FaultyIo faulty() {
@@ -288,7 +292,7 @@ class ReplicaPowerLossTest {
       }
       cutter.join();
       io.close();
-      io.applyPowerLoss(policy());
+      io.applyPowerLoss(volumes.loss(this::policy));
     }
 
     private void work() throws Exception {
@@ -317,7 +321,7 @@ class ReplicaPowerLossTest {
         }
         model.log = null;
       }
-      io.applyPowerLoss(policy());
+      io.applyPowerLoss(volumes.loss(this::policy));
     }
 
     private static Throwable cause(Throwable e) {

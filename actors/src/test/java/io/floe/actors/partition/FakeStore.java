@@ -54,6 +54,13 @@ final class FakeStore implements SegmentStore {
   private boolean isAutomatic;
   private @Nullable StoreException sealFailure;
 
+  volatile boolean isProbeOverdue;
+
+  @Override
+  public boolean isProbeOverdue() {
+    return isProbeOverdue;
+  }
+
   synchronized void space(OpenSegment.Space answer) {
     space = answer;
   }

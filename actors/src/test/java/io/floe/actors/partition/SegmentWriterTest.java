@@ -192,6 +192,18 @@ class SegmentWriterTest {
     assertThat(rig.fatal.element()).hasMessageContaining("the disk is stalled");
   }
 
+  /// With the journal on another volume, every append that was admitted becomes durable.
+  @Test
+  void diskThatHangsBesideAHealthyJournalEndsTheNode() throws Exception {
+    ActorRef<SegmentWriterCommand> writer = writer(1 << 20, WriterSettings.DEFAULT);
+    rig.store.isProbeOverdue = true;
+    long giveUp = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+    while (rig.fatal.isEmpty() && System.nanoTime() < giveUp) {
+      tick(writer);
+    }
+    assertThat(rig.fatal.element()).hasMessageContaining("the disk is stalled");
+  }
+
   private static void tick(ActorRef<SegmentWriterCommand> writer) throws Exception {
     CompletableFuture<Boolean> ticked = new CompletableFuture<>();
     writer.tell(SegmentWriterCommand.Tick.TICK);

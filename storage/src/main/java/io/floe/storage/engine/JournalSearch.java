@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: stateless. Source: ADR 75.
 final class JournalSearch {
-  private static final String RECOVER =
-      "on a single node, delete %s and run 'floe cluster recover'";
-
   private JournalSearch() {}
 
   /// Returns the directory that has the journal, or null if the journal is to be rebuilt.
@@ -30,14 +27,8 @@ final class JournalSearch {
   static @Nullable Path find(Path store, StoreMeta meta, JournalPlace place)
       throws StoreException, IOException {
     Path recorded = meta.journal();
-    if (isGivenUp(store, meta)) {
-      if (place instanceof JournalPlace.Salvaged) {
-        return null;
-      }
-      throw refusal(
-          "%s is missing, so the journal in %s counts as lost: run 'floe cluster recover', or in a"
-              + " cluster empty all of the node's directories and let the cluster re-replicate",
-          StoreLayout.linkIn(store), String.valueOf(recorded));
+    if (place instanceof JournalPlace.Salvaged && isGivenUp(store, meta)) {
+      return null;
     }
     if (!(place instanceof JournalPlace.Configured configured)) {
       return recorded == null ? store : requireOwn(store, meta, recorded, false);
@@ -71,17 +62,22 @@ final class JournalSearch {
     return meta.journal() != null && Files.notExists(StoreLayout.linkIn(store));
   }
 
-  /// @param isNamed whether the operator has named this journal for this directory
-  private static Path requireOwn(Path store, StoreMeta meta, Path journal, boolean isNamed)
+  /// @param isNamed whether the operator has named this journal for this directory, or it is only
+  ///   read
+  static Path requireOwn(Path store, StoreMeta meta, Path journal, boolean isNamed)
       throws StoreException, IOException {
+    if (isGivenUp(store, meta)) {
+      throw refusal(
+          "%s is missing, so the journal in %s counts as lost: run 'floe cluster recover', or in a"
+              + " cluster empty all of the node's directories and let the cluster re-replicate",
+          StoreLayout.linkIn(store), journal);
+    }
     String problem = problem(store, meta, journal);
     if (problem != null) {
       throw refusal(
           "%s. If that is lost: in a cluster, empty all of the node's directories and let the cluster"
-              + " re-replicate; "
-              + RECOVER,
-          problem,
-          StoreLayout.linkIn(store));
+              + " re-replicate; on a single node, delete %s and run 'floe cluster recover'",
+          problem, StoreLayout.linkIn(store));
     }
     // Opening a copy would take the journal away from the original.
     Path original = isNamed ? null : original(store, journal);

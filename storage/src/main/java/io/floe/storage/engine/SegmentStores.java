@@ -68,6 +68,14 @@ public final class SegmentStores {
     return DirectoryPlan.of(first, directories.listed()).recorded();
   }
 
+  /// The directory that has the journal of one directory of a store. Opens and changes nothing.
+  ///
+  /// @throws StoreException if that journal is missing, or does not belong to these segments
+  public static Path journalOf(Path directory, StoreMeta meta) throws StoreException, IOException {
+    Path recorded = meta.journal();
+    return recorded == null ? directory : JournalSearch.requireOwn(directory, meta, recorded, true);
+  }
+
   private static StorageIo openIo(StoreSettings settings, StoreTuning tuning)
       throws StoreException {
     return StorageIos.openFor(settings.directory(), settings.io(), tuning.ioDepth());

@@ -1,6 +1,7 @@
 package io.floe.storage.inspect;
 
 import io.floe.storage.StoreException;
+import io.floe.storage.engine.SegmentStores;
 import io.floe.storage.format.ByteWindow;
 import io.floe.storage.format.ChecksummedFile;
 import io.floe.storage.format.JournalFile;
@@ -23,7 +24,8 @@ record JournalContents(TailJournalReader records, Map<Long, List<ByteWindow.Over
   /// Reads each file whole and only once, because a running store keeps changing them.
   static JournalContents read(StoreLayout layout) throws StoreException, IOException {
     StoreMeta meta = StoreMeta.decode(ChecksummedFile.read(layout.meta()), layout.meta());
-    StoreLayout files = new StoreLayout(layout.directory(), directory(layout, meta));
+    StoreLayout files =
+        new StoreLayout(layout.directory(), SegmentStores.journalOf(layout.directory(), meta));
     TailJournalReader records =
         new TailJournalReader(file(files.journal(0), meta), file(files.journal(1), meta));
     Map<Long, List<ByteWindow.Overlay>> images = new HashMap<>();
@@ -36,10 +38,6 @@ record JournalContents(TailJournalReader records, Map<Long, List<ByteWindow.Over
               .add(new ByteWindow.Overlay(position, image));
         });
     return new JournalContents(records, images);
-  }
-
-  private static Path directory(StoreLayout layout, StoreMeta meta) {
-    return meta.journal() == null ? layout.directory() : meta.journal();
   }
 
   private static JournalFile file(Path path, StoreMeta meta) throws StoreException, IOException {

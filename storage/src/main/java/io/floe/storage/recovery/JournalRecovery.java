@@ -50,22 +50,23 @@ public final class JournalRecovery {
   /// Copies both files with any damage that they have. The caller syncs the directory.
   public static void copy(StoreLayout from, StoreLayout to, Disk disk)
       throws StoreException, IOException {
-    MemorySegment window = AlignedMemory.allocate(Arena.ofAuto(), JournalFile.WINDOW_BYTES);
     for (int i = 0; i < 2; i++) {
       StorageFile source = disk.openBlocks(from.journal(i), StorageIo.Mode.CREATE);
       try {
         // The kernel reports a failed write of the previous process only to a sync.
         disk.sync(source);
-        copy(source, to.journal(i), window, disk);
+        copy(source, to.journal(i), disk);
       } finally {
         disk.io().close(source);
       }
     }
   }
 
-  private static void copy(StorageFile source, Path path, MemorySegment window, Disk disk)
+  private static void copy(StorageFile source, Path path, Disk disk)
       throws StoreException, IOException {
     long sizeBytes = AlignedMemory.roundDown(Files.size(source.path()), Disk.BLOCK_BYTES);
+    MemorySegment window =
+        AlignedMemory.allocate(Arena.ofAuto(), Math.clamp(sizeBytes, 1, JournalFile.WINDOW_BYTES));
     StorageFile target = disk.openBlocks(path, StorageIo.Mode.CREATE);
     try {
       for (long position = 0; position < sizeBytes; position += window.byteSize()) {

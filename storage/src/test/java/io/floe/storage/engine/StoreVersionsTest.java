@@ -189,7 +189,7 @@ class StoreVersionsTest {
         .hasFieldOrPropertyWithValue("category", StoreException.Category.UNSUPPORTED_VERSION);
   }
 
-  private static void setVersion(Path file, int version) throws IOException {
+  static void setVersion(Path file, int version) throws IOException {
     edit(
         file,
         bytes -> {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /// A store on named disks whose free space the test sets. The disk `a` has the first directory.
 final class TestDisks {
@@ -28,6 +29,7 @@ final class TestDisks {
   static final byte[] TABLE_AT_END = {7, 8};
 
   final Map<String, Long> usableBytes = new ConcurrentHashMap<>();
+  @Nullable Path journals;
   long moveBytesPerSecond = Long.MAX_VALUE;
   BiFunction<String, StorageIo, StorageIo> wrapper = (_, io) -> io;
   private final Path root;
@@ -55,7 +57,8 @@ final class TestDisks {
   SegmentStore openBeforeUpgrade(String... listed) throws StoreException {
     return MultiDirectoryOpener.open(
         settings("a"),
-        new StoreDirectories(Arrays.stream(listed).map(this::path).toList(), moveBytesPerSecond),
+        new StoreDirectories(
+            Arrays.stream(listed).map(this::path).toList(), moveBytesPerSecond, journals),
         (settings, _) -> io(settings.directory().getFileName().toString()));
   }
 

@@ -219,6 +219,20 @@ class FormatTest {
   }
 
   @Test
+  void aJournalInAnotherDirectoryHasItsPlaceInTheStoreAndALink() throws Exception {
+    StoreMeta meta = new StoreMeta(new StoreIncarnation(7), true).withJournal(Path.of("/j"));
+    byte[] file = envelope(4, 1, "%016x%016x00000000012f6a".formatted(7, 7));
+    assertThat(meta.encode()).isEqualTo(file);
+    assertThat(StoreMeta.decode(file, "store.meta")).isEqualTo(meta);
+
+    JournalLink link =
+        new JournalLink(new StoreIncarnation(1), new StoreIncarnation(2), 3, 4, 5, Path.of("/d"));
+    byte[] linkFile = envelope(1, 13, "%016x%016x%016x%016x%016x2f64".formatted(1, 2, 3, 4, 5));
+    assertThat(link.encode()).isEqualTo(linkFile);
+    assertThat(JournalLink.decode(linkFile, "journal.link")).isEqualTo(link);
+  }
+
+  @Test
   void refusesAnotherVersionAndAnotherKind() {
     assertThatThrownBy(() -> StoreMeta.decode(envelope(5, 1, "0102030405060708"), "store.meta"))
         .isInstanceOf(StoreException.class)

@@ -7,6 +7,7 @@ import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.storage.FenceRequest;
+import io.floe.storage.JournalVolumes;
 import io.floe.storage.MemoryDirectory;
 import io.floe.storage.OffsetRange;
 import io.floe.storage.OpenSegment;
@@ -54,6 +55,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Segments whose batches are reported when they are written: what a killed process and what a loss
 /// of power leave of them, beside segments that are synced first.
@@ -416,15 +418,18 @@ class SyncedLaterTest {
     }
   }
 
-  @Test
-  void losesNothingByAKilledProcessAndDoubtsWhatALossOfPowerMayHaveTaken() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void losesNothingByAKilledProcessAndDoubtsWhatALossOfPowerMayHaveTaken(boolean hasJournalVolume)
+      throws Exception {
     Long one = Long.getLong("floe.test.seed");
     long first =
         Long.getLong(
             "floe.test.seed", Boolean.getBoolean("floe.test.full") ? System.nanoTime() : 1);
-    int count = one != null ? 1 : HISTORIES;
+    boolean isShort = hasJournalVolume && !Boolean.getBoolean("floe.test.full");
+    int count = one != null ? 1 : isShort ? HISTORIES / 3 : HISTORIES;
     for (long seed = first; seed < first + count; seed++) {
-      run(seed, true);
+      run(seed, true, hasJournalVolume);
     }
   }
 
@@ -434,19 +439,19 @@ class SyncedLaterTest {
     assertThatThrownBy(
             () -> {
               for (long seed = 1; seed <= 200; seed++) {
-                run(seed, false);
+                run(seed, false, false);
               }
             })
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("vouched for");
   }
 
-  private void run(long seed, boolean isLossKnown) throws Exception {
+  private void run(long seed, boolean isLossKnown, boolean hasJournalVolume) throws Exception {
     Path root = directory.resolve("h" + seed + isLossKnown);
     Files.createDirectories(root);
     TestLogging.forget();
     try {
-      new History(root, seed, isLossKnown).run();
+      new History(root, seed, isLossKnown, hasJournalVolume).run();
     } catch (AssertionError | Exception e) {
       throw new AssertionError(
           "history failed; rerun with -Dfloe.test.seed="
@@ -491,6 +496,7 @@ class SyncedLaterTest {
     private final Path root;
     private final Random random;
     private final boolean isLossKnown;
+    private final JournalVolumes volumes;
 
     /// Segments that are synced first make every group with them a synced one.
     private final boolean isMixed;
@@ -499,7 +505,8 @@ class SyncedLaterTest {
     private int boot;
     private int round;
 
-    History(Path root, long seed, boolean isLossKnown) {
+    History(Path root, long seed, boolean isLossKnown, boolean hasJournalVolume) {
+      this.volumes = new JournalVolumes(hasJournalVolume ? root : null, seed);
       this.root = root;
       this.random = new Random(seed);
       this.isLossKnown = isLossKnown;
@@ -519,7 +526,9 @@ class SyncedLaterTest {
               FileChannelIo.create(64), root.resolve("attic" + round), random.nextLong());
       io.bootId("boot " + boot);
       io.reorderCompletions(random.nextBoolean());
-      SegmentStore store = open(root.resolve("store"), io);
+      SegmentStore store =
+          SegmentStores.open(
+              StoreSettings.of(root.resolve("store")), TUNING, () -> io, volumes.next());
       check(store);
       for (RecoveredSegment found : store.recovered()) {
         Model model = model(found.spec().id());
@@ -544,7 +553,7 @@ class SyncedLaterTest {
       if (random.nextInt(3) > 0) {
         boot += isLossKnown ? 1 : 0;
         isPowerLost = true;
-        io.applyPowerLoss(policy());
+        io.applyPowerLoss(volumes.loss(this::policy));
       }
     }
 

@@ -9,8 +9,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -176,7 +178,14 @@ final class NameJournal {
 
   /// Undoes the changes that the loss takes, the last one first, and empties the attic.
   void lose(PowerLoss policy) throws IOException {
-    List<Change> undone = policy.isDisorderly() ? someOf(policy) : lastOf(policy);
+    Map<PowerLoss, List<Change>> byDevice = new LinkedHashMap<>();
+    for (Change change : changes) {
+      Path name = change.from != null ? change.from : Objects.requireNonNull(change.to);
+      byDevice.computeIfAbsent(policy.ofDevice(name), _ -> new ArrayList<>()).add(change);
+    }
+    List<Change> undone = new ArrayList<>();
+    byDevice.forEach(
+        (loss, own) -> undone.addAll(loss.isDisorderly() ? someOf(loss, own) : lastOf(loss, own)));
     for (Change change : undone.reversed()) {
       undo(change);
     }
@@ -193,13 +202,13 @@ final class NameJournal {
     Files.deleteIfExists(attic);
   }
 
-  private List<Change> lastOf(PowerLoss policy) {
+  private static List<Change> lastOf(PowerLoss policy, List<Change> changes) {
     int kept = policy.namesKept(changes.size());
     return new ArrayList<>(changes.subList(kept, changes.size()));
   }
 
   /// Any of them, and what built upon them.
-  private List<Change> someOf(PowerLoss policy) {
+  private static List<Change> someOf(PowerLoss policy, List<Change> changes) {
     List<Change> lost = new ArrayList<>();
     for (Change change : changes) {
       boolean isBaseLost =

@@ -1,5 +1,6 @@
 package io.floe.testsupport.disk;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Predicate;
@@ -37,6 +38,16 @@ public interface PowerLoss {
 
   /// Where the places of tears and the garbage come from.
   RandomGenerator random();
+
+  /// The loss that the device of this file has. Each device keeps its own names in order.
+  default PowerLoss ofDevice(Path file) {
+    return this;
+  }
+
+  /// This loss, except that the files under `mount` are on another device, which has `other`.
+  default PowerLoss withDevice(Path mount, PowerLoss other) {
+    return new SecondDevice(this, mount.toAbsolutePath().normalize(), other);
+  }
 
   /// Everything that was not synced is gone.
   static PowerLoss everythingUnsynced() {
