@@ -80,6 +80,11 @@ final class FileSegmentStore implements SegmentStore {
         .addKeyValue("segments", held.count())
         .addKeyValue("unsealed", recovered.size())
         .log("store is open");
+    if (layout.isJournalElsewhere() && !state.journal().isOnOtherDevice()) {
+      LOG.atWarn()
+          .addKeyValue("path", layout.journalDirectory())
+          .log("floe.store.journal-dir is on the device of the segments; is its volume mounted?");
+    }
   }
 
   @Override

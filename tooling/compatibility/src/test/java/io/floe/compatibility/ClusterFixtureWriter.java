@@ -159,6 +159,11 @@ final class ClusterFixtureWriter implements AutoCloseable {
     return "floe.store.dirs=" + directory.resolve("node-1") + "," + directory.resolve(SECOND_DISK);
   }
 
+  /// A node's `floe.store.journal-dir`. From format version 18 on, the third node has one.
+  static Path journalDir(Path directory, int node) {
+    return directory.resolve("node-" + node + "-journal");
+  }
+
   /// Leaves sealed segments, fences and epochs of an earlier process.
   private void firstRun() throws Exception {
     JsonNode ready = start("floe.metadata.snapshot-entries=25");
@@ -402,6 +407,9 @@ final class ClusterFixtureWriter implements AutoCloseable {
         arguments.addAll(List.of("--seeds", String.join(",", addresses)));
       }
       arguments.addAll(List.of("--set", "floe.walrus.replication-factor=" + addresses.size()));
+      if (id.equals("3") && ConfigurationKeys.observe().contains("floe.store.journal-dir string")) {
+        arguments.addAll(List.of("--set", "floe.store.journal-dir=" + journalDir(directory, 3)));
+      }
       settings.forEach(setting -> arguments.addAll(List.of("--set", setting)));
       nodes.add(FloeProcess.floe(arguments));
     }

@@ -3,7 +3,9 @@ package io.floe.compatibility;
 import com.typesafe.config.ConfigFactory;
 import io.floe.client.embedded.EmbeddedFloe;
 import io.floe.client.embedded.EmbeddedFloeSettings;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,13 +30,18 @@ final class EmbeddedNodes implements AutoCloseable {
 
   /// Starts in the background, since a node may need the others. Yields its Kafka address.
   Future<String> start(int id, String address) {
+    Map<String, String> own = new HashMap<>(settings);
+    Path journals = ClusterFixtureWriter.journalDir(directory, id);
+    if (Files.exists(journals)) {
+      own.put("floe.store.journal-dir", journals.toString());
+    }
     return starts.submit(
         () -> {
           EmbeddedFloe node =
               EmbeddedFloe.start(
                   EmbeddedFloeSettings.of(directory.resolve("node-" + id))
                       .withCluster(id, address, seeds)
-                      .withConfig(ConfigFactory.parseMap(settings)));
+                      .withConfig(ConfigFactory.parseMap(own)));
           nodes.add(node);
           return Objects.requireNonNull(node.kafka());
         });
