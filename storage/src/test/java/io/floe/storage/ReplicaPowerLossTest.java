@@ -64,7 +64,8 @@ class ReplicaPowerLossTest {
     long first =
         Long.getLong(
             "floe.test.seed", Boolean.getBoolean("floe.test.full") ? System.nanoTime() : 1);
-    int count = one != null ? 1 : CLEAN_HISTORIES;
+    boolean isShort = hasJournalVolume && !Boolean.getBoolean("floe.test.full");
+    int count = one != null ? 1 : isShort ? CLEAN_HISTORIES / 2 : CLEAN_HISTORIES;
     for (long seed = first; seed < first + count; seed++) {
       TestLogging.forget();
       try {
