@@ -243,6 +243,7 @@ final class NodeComponents {
             metadataLog,
             context.getSystem().scheduler(),
             livenessView::get,
+            plane::isSilent,
             status::get,
             plane.calls(),
             healthSources(metadata.clusterId(), addresses, reports),

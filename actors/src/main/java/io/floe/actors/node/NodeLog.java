@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Scheduler;
@@ -63,6 +64,7 @@ final class NodeLog implements LogService, Log {
   private final ActorRef<MetadataProtocol> metadataLog;
   private final Scheduler scheduler;
   private final Supplier<@Nullable LivenessView> livenessView;
+  private final Predicate<NodeId> isSilent;
   private final ProducerIds producerIds;
   private final NodeAdmin admin;
   private final SchemaValidation schemaValidation;
@@ -89,6 +91,7 @@ final class NodeLog implements LogService, Log {
       ActorRef<MetadataProtocol> metadataLog,
       Scheduler scheduler,
       Supplier<@Nullable LivenessView> livenessView,
+      Predicate<NodeId> isSilent,
       Supplier<ClusterStatus> status,
       PeerRpc peers,
       HealthSources healthSources,
@@ -114,6 +117,7 @@ final class NodeLog implements LogService, Log {
     this.metadataLog = metadataLog;
     this.scheduler = scheduler;
     this.livenessView = livenessView;
+    this.isSilent = isSilent;
     this.nativeAddresses = nativeAddresses;
     this.producerIds = new ProducerIds(nodeId, this::propose);
     this.admin =
@@ -172,6 +176,11 @@ final class NodeLog implements LogService, Log {
   public boolean isServing(NodeId node) {
     LivenessView seen = livenessView.get();
     return isLive(node) || (seen != null && seen.isServing(node));
+  }
+
+  @Override
+  public boolean isSilent(NodeId node) {
+    return isSilent.test(node);
   }
 
   @Override

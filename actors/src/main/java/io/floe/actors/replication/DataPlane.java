@@ -54,6 +54,7 @@ public final class DataPlane implements AutoCloseable {
   private final Map<SegmentId, WriterInbox> writers = new ConcurrentHashMap<>();
   private final Map<SegmentId, ReplicaInbox> replicas = new ConcurrentHashMap<>();
   private final Map<NodeId, Boolean> sessions = new ConcurrentHashMap<>();
+  private final Set<NodeId> silent = ConcurrentHashMap.newKeySet();
   private final Fetches fetches = new Fetches();
   private final DeprioritizedNodes deprioritized = new DeprioritizedNodes();
   private final StalledLinks stalls = new StalledLinks(deprioritized);
@@ -156,10 +157,12 @@ public final class DataPlane implements AutoCloseable {
 
   /// See [Transport#drop].
   void drop(NodeId node, String cause, Runnable then) {
+    silent.remove(node);
     transport().drop(node, cause, then);
   }
 
   public void forget(NodeId node) {
+    silent.remove(node);
     transport().forget(node);
   }
 
@@ -174,6 +177,12 @@ public final class DataPlane implements AutoCloseable {
 
   public TransportStatistics statistics() {
     return transport().statistics();
+  }
+
+  /// Whether the last session with a node ended for lack of signs of life. A node that stops takes
+  /// leave, and a crash signal ends the session sooner.
+  public boolean isSilent(NodeId node) {
+    return silent.contains(node);
   }
 
   /// Whether there is a session with a node now.
@@ -491,6 +500,7 @@ public final class DataPlane implements AutoCloseable {
     public void onSession(NodeId peer, long sessionNumber, ProcessIncarnation incarnation) {
       outboxes.opened(peer);
       sessions.put(peer, true);
+      silent.remove(peer);
       writers.values().forEach(writer -> writer.onSession(peer, true));
       Owner heard = owner;
       if (heard != null) {
@@ -501,6 +511,11 @@ public final class DataPlane implements AutoCloseable {
     @Override
     public void onSessionLost(NodeId peer, long sessionNumber, String cause) {
       LOG.atInfo().addKeyValue("peer", peer).addKeyValue("cause", cause).log("data session lost");
+      long silentNanos = transport().silentNanos(peer);
+      // A peer that was forgotten has no time.
+      if (silentNanos >= 2 * suspectNanos && silentNanos != Long.MAX_VALUE) {
+        silent.add(peer);
+      }
       outboxes.lost(peer);
       sessions.remove(peer);
       fetches.lost(peer);

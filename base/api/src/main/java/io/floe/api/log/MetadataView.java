@@ -37,6 +37,12 @@ public interface MetadataView {
     return isLive(node);
   }
 
+  /// Whether this node lost a node by a timeout, with no sign that its process has ended. That
+  /// node's clients may still hold open connections to it.
+  default boolean isSilent(NodeId node) {
+    return false;
+  }
+
   /// Whether this node has long been unable to replicate with most of the nodes that are running.
   default boolean isCutOff() {
     return false;

@@ -116,6 +116,11 @@ public final class GuardedLog implements Log {
   }
 
   @Override
+  public boolean isSilent(NodeId node) {
+    return log.isSilent(node);
+  }
+
+  @Override
   public boolean isCutOff() {
     return log.isCutOff();
   }

@@ -42,6 +42,7 @@ import io.floe.gateway.kafka.protocol.RequestContexts;
 import io.floe.gateway.kafka.protocol.RequestTime;
 import io.floe.gateway.kafka.share.ShareFetchRequests;
 import io.floe.gateway.kafka.share.ShareOffsetRequests;
+import io.floe.gateway.kafka.silence.SilentNodes;
 import io.floe.gateway.kafka.transaction.PartitionProducerRequests;
 import io.floe.gateway.kafka.transaction.TransactionAdminRequests;
 import io.floe.gateway.kafka.transaction.TransactionRequests;
@@ -147,6 +148,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
           1, Thread.ofPlatform().daemon().name("floe-kafka-timer").factory());
 
   private final LeaderWaits leaderWaits;
+  private final SilentNodes silentNodes;
   private final ProduceRequests produce;
   private final ProducerIdRequests producerIds;
   private final FetchRequests fetch;
@@ -210,14 +212,16 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     // Nearly every fetch cancels its timeout: kept until they expire they would pile up.
     timer.setRemoveOnCancelPolicy(true);
     leaderWaits = new LeaderWaits(log, settings.leaderWaitMax(), jobs, System::nanoTime);
+    silentNodes = new SilentNodes(log, settings.listeners(), jobs);
     produce = new ProduceRequests(log, access, leaderWaits, settings, validators, compressors);
     producerIds = new ProducerIdRequests(log);
     fetch =
-        new FetchRequests(log, leaderWaits, access, settings, responseMemory, readers, timer, jobs);
+        new FetchRequests(
+            log, leaderWaits, silentNodes, access, settings, responseMemory, readers, timer, jobs);
     node.metrics().register(fetch);
     offsets = new OffsetRequests(log, readers);
     topics = new TopicRequests(log, admin, settings, coordinator, node.security().quotas());
-    metadata = new MetadataRequests(log, leaderWaits, admin, settings, topics);
+    metadata = new MetadataRequests(log, leaderWaits, silentNodes, admin, settings, topics);
     Transactions local = node.transactions().local();
     transactions = new TransactionRequests(log, local);
     transactionAdmin = new TransactionAdminRequests(log, local, readers);
@@ -252,6 +256,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
   /// any more.
   public void beginShutdown() {
     leaderWaits.close();
+    silentNodes.close();
     fetch.beginShutdown();
     shareFetch.beginShutdown();
     coordinator.close();
@@ -331,6 +336,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
   }
 
   private void dispatch(Call<AbstractRequest> call) {
+    silentNodes.observe(call);
     AccessDeniedException denial = call.rights().denial();
     if (denial != null) {
       call.refuse(KafkaErrors.of(denial).exception());

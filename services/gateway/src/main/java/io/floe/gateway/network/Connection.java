@@ -61,6 +61,7 @@ public final class Connection {
 
   private long activeNanos;
 
+  private @Nullable ConnectionWatch watch;
   private @Nullable TlsWriter tls;
   private @Nullable TimedSend sending;
   private Answer.@Nullable Message sendingMessage;
@@ -109,6 +110,18 @@ public final class Connection {
 
   void writeThrough(TlsWriter writer) {
     tls = writer;
+  }
+
+  @Nullable ConnectionWatch watch() {
+    return watch;
+  }
+
+  void watch(ConnectionWatch given) {
+    watch = given;
+  }
+
+  boolean isClosedByWatch(long nowNanos) {
+    return watch != null && !isDraining && watch.isToBeClosed(nowNanos, isIdle());
   }
 
   void markActive() {

@@ -73,6 +73,16 @@ public final class Exchange {
     return connection.session();
   }
 
+  /// The connection's watch, or null. Only on the network thread.
+  public @Nullable ConnectionWatch watch() {
+    return connection.watch();
+  }
+
+  /// Sets the connection's one watch. Only on the network thread.
+  public void watch(ConnectionWatch watch) {
+    connection.watch(watch);
+  }
+
   /// Who sent the request.
   public Caller caller() {
     return caller;

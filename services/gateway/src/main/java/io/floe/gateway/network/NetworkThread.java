@@ -328,7 +328,7 @@ final class NetworkThread implements Runnable {
             "no login within %d ms (floe.security.authentication.timeout)"
                 .formatted(session.listener().loginLimits().timeout().toMillis()));
         close(connection);
-      } else if (connection.isTimedOut(now)) {
+      } else if (connection.isTimedOut(now) || connection.isClosedByWatch(now)) {
         close(connection);
       }
     }

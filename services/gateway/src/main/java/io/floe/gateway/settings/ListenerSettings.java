@@ -23,11 +23,23 @@ import java.util.TreeSet;
 /// @param section the path of its keys, such as `floe.gateway.listeners.external`
 /// @param bind port 0 picks a free port
 public record ListenerSettings(
-    String name, String section, HostPort bind, AdvertisedAddress advertised) {
+    String name,
+    String section,
+    HostPort bind,
+    AdvertisedAddress advertised,
+    SilentNodeAction silentNodeAction) {
   private static final String GATEWAY = "floe.gateway";
 
+  private static final String SILENT_NODE_ACTION = "silent-node-action";
+
   private static final List<String> KEYS =
-      List.of("listen-host", "listen-port", "advertised-host", "advertised-port", "security");
+      List.of(
+          "listen-host",
+          "listen-port",
+          "advertised-host",
+          "advertised-port",
+          SILENT_NODE_ACTION,
+          "security");
 
   /// Reads the default listener, and then the named ones in the order of their keys.
   ///
@@ -54,7 +66,9 @@ public record ListenerSettings(
                 "advertised-host",
                 "",
                 "advertised-port",
-                0));
+                0,
+                SILENT_NODE_ACTION,
+                SilentNodeAction.NONE.toString()));
     for (Map.Entry<String, ConfigValue> entry : new TreeMap<>(blocks).entrySet()) {
       String name = entry.getKey().toUpperCase(Locale.ROOT);
       String path = ConfigUtil.joinPath("listeners", entry.getKey());
@@ -99,9 +113,21 @@ public record ListenerSettings(
         prefix.isEmpty()
             ? AdvertisedAddress.readAllowingWildcard(config, own)
             : AdvertisedAddress.read(config, own);
+    SilentNodeAction action = readSilentNodeAction(config, own);
     own.forEach(mistake -> mistakes.add(prefix + mistake));
     String section = (GATEWAY + "." + prefix).replaceFirst("\\.$", "");
-    return new ListenerSettings(name, section, bind, advertised);
+    return new ListenerSettings(name, section, bind, advertised, action);
+  }
+
+  private static SilentNodeAction readSilentNodeAction(Config config, List<String> mistakes) {
+    Object value = config.hasPath(SILENT_NODE_ACTION) ? config.getAnyRef(SILENT_NODE_ACTION) : null;
+    for (SilentNodeAction action : SilentNodeAction.values()) {
+      if (action.toString().equals(value)) {
+        return action;
+      }
+    }
+    mistakes.add(SILENT_NODE_ACTION + " is '" + value + "', not none, refresh or rebootstrap");
+    return SilentNodeAction.NONE;
   }
 
   private static String readHost(Config config, List<String> mistakes) {

@@ -84,6 +84,7 @@ public class MemoryLog implements LogService, Log, AutoCloseable {
   private final AtomicLong producerIds = new AtomicLong(1000);
   private volatile MetadataState state = MetadataState.EMPTY;
   private volatile boolean isServing = true;
+  private volatile Set<NodeId> silent = Set.of();
   private volatile Set<NodeId> down = Set.of();
   private volatile Set<NodeId> cutOffFrom = Set.of();
   private volatile CompletionStage<Boolean> shown = CompletableFuture.completedStage(true);
@@ -360,6 +361,17 @@ public class MemoryLog implements LogService, Log, AutoCloseable {
   @Override
   public boolean isServing(NodeId node) {
     return isLive(node) || cutOffFrom.contains(node);
+  }
+
+  /// Nodes that are down, and have not closed their connections.
+  public void silence(NodeId... nodes) {
+    silent = Set.of(nodes);
+    down(nodes);
+  }
+
+  @Override
+  public boolean isSilent(NodeId node) {
+    return silent.contains(node);
   }
 
   @Override

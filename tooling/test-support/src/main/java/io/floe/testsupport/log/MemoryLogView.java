@@ -113,6 +113,11 @@ public class MemoryLogView implements LogService, Log {
   }
 
   @Override
+  public boolean isSilent(NodeId node) {
+    return log.isSilent(node);
+  }
+
+  @Override
   public boolean isCutOff() {
     return log.isCutOff();
   }

@@ -7,6 +7,7 @@ import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.LeaderWaits;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.gateway.kafka.protocol.Vacancy;
+import io.floe.gateway.kafka.silence.SilentNodes;
 import io.floe.gateway.settings.GatewaySettings;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
@@ -58,6 +59,7 @@ public final class MetadataRequests {
 
   private final MetadataView log;
   private final LeaderWaits leaderWaits;
+  private final SilentNodes silentNodes;
   private final Admin admin;
   private final GatewaySettings settings;
   private final TopicRequests topics;
@@ -65,11 +67,13 @@ public final class MetadataRequests {
   public MetadataRequests(
       MetadataView log,
       LeaderWaits leaderWaits,
+      SilentNodes silentNodes,
       Admin admin,
       GatewaySettings settings,
       TopicRequests topics) {
     this.log = log;
     this.leaderWaits = leaderWaits;
+    this.silentNodes = silentNodes;
     this.admin = admin;
     this.settings = settings;
     this.topics = topics;
@@ -221,6 +225,10 @@ public final class MetadataRequests {
               AuthorizedOperations.onTopic(call.rights(), topic.name()));
         }
       }
+    }
+    if (silentNodes.signals(call)) {
+      // The rest stays complete: with metadata.recovery.strategy=none, a client ignores the error.
+      data.setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code());
     }
     return new MetadataResponse(data, call.version());
   }

@@ -14,6 +14,7 @@ import io.floe.gateway.kafka.protocol.Partitions;
 import io.floe.gateway.kafka.session.FetchPart;
 import io.floe.gateway.kafka.session.FetchSessions;
 import io.floe.gateway.kafka.session.SessionFetch;
+import io.floe.gateway.kafka.silence.SilentNodes;
 import io.floe.gateway.network.ResponseMemory;
 import io.floe.gateway.settings.GatewaySettings;
 import io.floe.model.security.Acl;
@@ -47,6 +48,7 @@ public final class FetchRequests implements MetricSource {
 
   private final FetchTargets targets;
   private final LeaderWaits leaderWaits;
+  private final SilentNodes silentNodes;
   private final GatewaySettings settings;
   private final ResponseMemory memory;
   private final Executor readers;
@@ -61,6 +63,7 @@ public final class FetchRequests implements MetricSource {
   public FetchRequests(
       Log log,
       LeaderWaits leaderWaits,
+      SilentNodes silentNodes,
       Access access,
       GatewaySettings settings,
       ResponseMemory memory,
@@ -69,6 +72,7 @@ public final class FetchRequests implements MetricSource {
       Jobs jobs) {
     this.targets = new FetchTargets(log, new Partitions(log));
     this.leaderWaits = leaderWaits;
+    this.silentNodes = silentNodes;
     this.settings = settings;
     this.memory = memory;
     this.readers = readers;
@@ -112,6 +116,11 @@ public final class FetchRequests implements MetricSource {
   public void fetch(Call<FetchRequest> call) {
     // Refuses an unknown level before the request changes its session.
     var _ = ReadLimits.isolation(call.request().data().isolationLevel());
+    if (silentNodes.prompts(call)) {
+      // The one error of a whole fetch after which the Java consumer asks for metadata.
+      call.answer(FetchResponseBuilder.sessionError(Errors.FETCH_SESSION_TOPIC_ID_ERROR));
+      return;
+    }
     SessionFetch session =
         sessions.begin(
             call.caller().principal(),
