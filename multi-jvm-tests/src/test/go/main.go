@@ -5,6 +5,10 @@
 // START is an offset, or @ and a timestamp. It also works a queue, as queue.go describes:
 //
 //	consume queue ADDRESS TOPIC GROUP COUNT
+//
+// And it shows its progress during a failover, as progress.go describes:
+//
+//	consume progress producer|consumer ADDRESS TOPIC PARTITIONS
 package main
 
 import (
@@ -31,6 +35,10 @@ type request struct {
 func main() {
 	if os.Args[1] == "queue" {
 		workQueue(os.Args[2], os.Args[3], os.Args[4], must(strconv.Atoi(os.Args[5])))
+		return
+	}
+	if os.Args[1] == "progress" {
+		showProgress(os.Args[2], os.Args[3], os.Args[4], must(strconv.Atoi(os.Args[5])))
 		return
 	}
 	libraries := map[string]func(request){"franz-go": franzGo, "sarama": ibmSarama, "kafka-go": kafkaGo}

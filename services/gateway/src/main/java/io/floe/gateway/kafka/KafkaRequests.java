@@ -343,6 +343,8 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
       return;
     }
     switch (call.request()) {
+      case ProduceRequest r when silentNodes.promptsProducer(call.as(r)) ->
+          call.refuse(Errors.NOT_LEADER_OR_FOLLOWER.exception());
       case ProduceRequest r -> produce.produce(call.as(r));
       case FetchRequest r -> fetch.fetch(call.as(r));
       case MetadataRequest r -> metadata.metadata(call.as(r));

@@ -13,13 +13,17 @@ import io.floe.bench.report.RoundLog;
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.net.Networks;
+import io.floe.multijvm.net.ServiceProxy;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
@@ -35,6 +39,10 @@ public final class FailoverBenchmark {
   private static final Duration BETWEEN_KILLS = Duration.ofSeconds(25);
   private static final double RETURN_WAIT_MAX = 0.5;
   private static final double REPAIRS_MIN = 200;
+  private static final double CLIENT_PAUSE_MAX = 6;
+
+  /// franz-go asks for metadata at most once in 5 s, so its start must be further back.
+  private static final Duration CLIENTS_STEADY = Duration.ofSeconds(6);
 
   private static final String WAIT = "longest wait, s";
   private static final String STEADY_WAIT = "longest wait before the fault, s";
@@ -54,6 +62,7 @@ public final class FailoverBenchmark {
     TURNS("SIGKILL of each node in turn", 12, WAIT, 1),
     WIDE_TURNS("SIGKILL of each node in turn", 1000, WAIT, 2.5),
     SILENCE("silent loss of a node", 12, NEW_PRODUCER, 2.5),
+    SERVICE("silent loss of a node behind a Service", 12, WAIT, 4),
     RESTART("rolling restart", 12, WAIT, 0.5),
     SATURATION("saturated cores and no fault", 12, FAILOVERS, 0),
     KAFKA("SIGKILL", 12, WAIT, Double.NaN);
@@ -86,11 +95,12 @@ public final class FailoverBenchmark {
         names = "--scenarios",
         split = ",",
         paramLabel = "NAME",
-        defaultValue = "crash,wide,silence,restart,kafka",
+        defaultValue = "crash,wide,silence,service,restart,kafka",
         description = {
           "crash (SIGKILL, 12 partitions), wide (1,000 partitions), turns and wide-turns (the same for each node in turn),"
-              + " silence (SIGSTOP), restart, kafka (crash on Kafka 4.4), or saturation (no fault; one run of --seconds, 30"
-              + " minutes by default).",
+              + " silence (SIGSTOP), service (the same with silent-node-action=rebootstrap, for several clients behind a"
+              + " stand-in for a Service), restart, kafka (crash on Kafka 4.4), or saturation (no fault; one run of --seconds,"
+              + " 30 minutes by default).",
           "Default: ${DEFAULT-VALUE}."
         })
     List<Scenario> scenarios = new ArrayList<>();
@@ -114,9 +124,15 @@ public final class FailoverBenchmark {
       throws IOException, InterruptedException {
     FailoverBenchmark benchmark = new FailoverBenchmark(context);
     List<Scenario> scenarios = options.scenarios.stream().distinct().toList();
-    List<Scenario> onFloe = scenarios.stream().filter(each -> each != Scenario.KAFKA).toList();
+    List<Scenario> onFloe =
+        scenarios.stream()
+            .filter(each -> each != Scenario.KAFKA && each != Scenario.SERVICE)
+            .toList();
     if (!onFloe.isEmpty()) {
       benchmark.measureFloe(onFloe);
+    }
+    if (scenarios.contains(Scenario.SERVICE)) {
+      benchmark.measureService();
     }
     if (scenarios.contains(Scenario.KAFKA)) {
       benchmark.measureKafka();
@@ -125,26 +141,19 @@ public final class FailoverBenchmark {
   }
 
   private void measureFloe(List<Scenario> scenarios) throws IOException, InterruptedException {
-    context.progress().step("starting Floe");
-    String[] flags = context.options().nodeFlags(FloeServer.FLAGS).split(" +", -1);
-    ClusterOptions options = ClusterOptions.of(NODES.size()).withJavaOptions(flags);
     try (TestCluster nodes =
-        new TestCluster(Networks.open(), context.scratch().directory("floe"), options)) {
-      network =
-          nodes.network().canDrop() ? "a namespace for each node" : nodes.network().describe();
-      FailoverCluster.Floe floe = new FailoverCluster.Floe(nodes);
-      for (int node : NODES) {
-        floe.launch(node);
-      }
-      nodes.awaitAllReady();
+        new TestCluster(Networks.open(), context.scratch().directory("floe"), floeOptions())) {
+      FailoverCluster.Floe floe = startFloe(nodes);
       warmUp(floe);
       for (Scenario scenario : scenarios) {
         switch (scenario) {
-          case CRASH, WIDE, KAFKA -> rounds(scenario, floe, this::crash);
+          case CRASH, WIDE -> rounds(scenario, floe, this::crash);
           case TURNS, WIDE_TURNS -> rounds(scenario, floe, this::killInTurn);
           case SILENCE -> rounds(scenario, floe, round -> silence(round, nodes));
           case RESTART -> rounds(scenario, floe, round -> restart(round, nodes));
           case SATURATION -> saturate(floe);
+          case SERVICE, KAFKA ->
+              throw new IllegalArgumentException(scenario + " has its own cluster");
         }
         limits.add(
             Limit.alwaysAtMost(
@@ -155,6 +164,44 @@ public final class FailoverBenchmark {
                   log.get(scenario.title, floe.name(), RETURN_WAIT), RETURN_WAIT_MAX));
           limits.add(Limit.atLeast(log.get(scenario.title, floe.name(), REPAIRS), REPAIRS_MIN));
         }
+      }
+    }
+  }
+
+  private ClusterOptions floeOptions() {
+    String[] flags = context.options().nodeFlags(FloeServer.FLAGS).split(" +", -1);
+    return ClusterOptions.of(NODES.size()).withJavaOptions(flags);
+  }
+
+  private FailoverCluster.Floe startFloe(TestCluster nodes)
+      throws IOException, InterruptedException {
+    context.progress().step("starting Floe");
+    network = nodes.network().canDrop() ? "a namespace for each node" : nodes.network().describe();
+    FailoverCluster.Floe floe = new FailoverCluster.Floe(nodes);
+    for (int node : NODES) {
+      floe.launch(node);
+    }
+    nodes.awaitAllReady();
+    dead.remove(floe.name());
+    return floe;
+  }
+
+  /// Has a cluster of its own, so that the other scenarios measure Floe's defaults.
+  private void measureService() throws IOException, InterruptedException {
+    Scenario scenario = Scenario.SERVICE;
+    ClusterOptions options = floeOptions().with("floe.gateway.silent-node-action", "rebootstrap");
+    Path directory = context.scratch().directory("floe-service");
+    try (TestCluster nodes = new TestCluster(Networks.open(), directory, options);
+        ServiceProxy service = new ServiceProxy()) {
+      var floe = new FailoverCluster.BehindService(startFloe(nodes), service);
+      NODES.forEach(node -> service.add(floe.address(node)));
+      warmUp(floe);
+      Set<String> pauses = new LinkedHashSet<>();
+      rounds(scenario, floe, round -> silenceBehindService(round, floe, directory, pauses));
+      limits.add(Limit.alwaysAtMost(log.get(scenario.title, floe.name(), WAIT), scenario.target));
+      for (String pause : pauses) {
+        limits.add(
+            Limit.alwaysAtMost(log.get(scenario.title, floe.name(), pause), CLIENT_PAUSE_MAX));
       }
     }
   }
@@ -347,6 +394,37 @@ public final class FailoverBenchmark {
     return true;
   }
 
+  /// @param pauses gets the quantities of the clients beside the round's producer
+  private boolean silenceBehindService(
+      Round round, FailoverCluster.BehindService cluster, Path logs, Set<String> pauses)
+      throws IOException, InterruptedException {
+    try (FailoverClients clients = new FailoverClients()) {
+      clients.start(cluster, round.topic(), round.victim(), logs);
+      clients.awaitProgress();
+      Thread.sleep(CLIENTS_STEADY);
+      clients.all().forEach(FailoverClient::takeLongestSeconds);
+      var _ = round.producer().takeLongestSeconds(round.topic().all());
+      long beganNanos = System.nanoTime();
+      cluster.silence(round.victim());
+      round.producer().sendToEach(round.led(), beganNanos);
+      round
+          .topic()
+          .awaitLeadersWithout(
+              cluster.address(FailoverCluster.next(round.victim())), round.victim());
+      clients.awaitProgress();
+      // A client may have stalled while another was awaited.
+      clients.awaitProgress();
+      recordWaits(round);
+      for (FailoverClient client : clients.all()) {
+        String quantity = "longest pause of the " + client.name() + ", s";
+        pauses.add(quantity);
+        add(round, quantity, client.takeLongestSeconds());
+      }
+    }
+    cluster.kill(round.victim());
+    return true;
+  }
+
   private void recordWaits(Round round) throws InterruptedException {
     round.producer().awaitAcknowledged(LIMIT);
     double led = round.producer().takeLongestSeconds(round.led());
@@ -429,6 +507,10 @@ public final class FailoverBenchmark {
                 + " no partition",
             "failure detection",
             "the defaults of each system",
+            "behind a Service",
+            "silent-node-action=rebootstrap; the Service drops the victim at once; a pause is the time"
+                + " between two records of a partition; clients: "
+                + FailoverClients.describe(),
             "Floe's network",
             network),
         log.series(),

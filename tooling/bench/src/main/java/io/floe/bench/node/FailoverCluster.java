@@ -2,6 +2,8 @@ package io.floe.bench.node;
 
 import io.floe.multijvm.cluster.NodeView;
 import io.floe.multijvm.cluster.TestCluster;
+import io.floe.multijvm.net.Network;
+import io.floe.multijvm.net.ServiceProxy;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -61,6 +63,50 @@ interface FailoverCluster {
     public void start(int node) throws IOException, InterruptedException {
       launch(node);
       nodes.awaitAllReady();
+    }
+  }
+
+  /// Floe, whose clients bootstrap through a Service.
+  record BehindService(Floe floe, ServiceProxy service) implements FailoverCluster {
+    @Override
+    public String name() {
+      return floe.name();
+    }
+
+    @Override
+    public String address(int node) {
+      return floe.address(node);
+    }
+
+    @Override
+    public String bootstrap() {
+      return service.address();
+    }
+
+    /// Stops the process, and drops the clients' packets to it where the network can. The Service
+    /// forgets the node at once.
+    void silence(int node) throws IOException {
+      floe.nodes().pause(node);
+      service.remove(address(node));
+      Network network = floe.nodes().network();
+      if (network.canDrop()) {
+        network.drop(Network.CLIENTS, node);
+      }
+    }
+
+    @Override
+    public void kill(int node) throws InterruptedException {
+      floe.kill(node);
+    }
+
+    @Override
+    public void start(int node) throws IOException, InterruptedException {
+      Network network = floe.nodes().network();
+      if (network.canDrop()) {
+        network.heal();
+      }
+      floe.start(node);
+      service.add(address(node));
     }
   }
 

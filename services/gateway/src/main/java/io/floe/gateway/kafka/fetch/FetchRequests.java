@@ -116,7 +116,7 @@ public final class FetchRequests implements MetricSource {
   public void fetch(Call<FetchRequest> call) {
     // Refuses an unknown level before the request changes its session.
     var _ = ReadLimits.isolation(call.request().data().isolationLevel());
-    if (silentNodes.prompts(call)) {
+    if (silentNodes.promptsConsumer(call)) {
       // The one error of a whole fetch after which the Java consumer asks for metadata.
       call.answer(FetchResponseBuilder.sessionError(Errors.FETCH_SESSION_TOPIC_ID_ERROR));
       return;

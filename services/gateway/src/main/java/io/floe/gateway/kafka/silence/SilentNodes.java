@@ -120,15 +120,22 @@ public final class SilentNodes implements AutoCloseable {
         FOR_ANY_NODE.contains(call.request().apiKey()),
         exchange.receivedNanos());
     switch (call.request()) {
-      case ProduceRequest r -> client.onProduce(call.version(), isIdempotent(r));
       case ApiVersionsRequest r -> client.onSoftware(r.data().clientSoftwareName());
       case InitProducerIdRequest _ -> client.onInitProducerId();
       default -> {}
     }
   }
 
+  /// Whether the request is to be refused, so that its producer asks for metadata.
+  public boolean promptsProducer(Call<ProduceRequest> call) {
+    ClientState client = clientOf(call);
+    return client != null
+        && client.onProduce(
+            call.version(), isIdempotent(call.request()), loss, call.exchange().receivedNanos());
+  }
+
   /// Whether the fetch is to be refused, so that its consumer asks for metadata.
-  public boolean prompts(Call<FetchRequest> call) {
+  public boolean promptsConsumer(Call<FetchRequest> call) {
     ClientState client = clientOf(call);
     return client != null && client.onFetch(call.version(), loss, call.exchange().receivedNanos());
   }
@@ -151,6 +158,9 @@ public final class SilentNodes implements AutoCloseable {
   /// The first batch tells, because idempotence is a setting of the whole producer. The batch has
   /// not been validated yet.
   private static boolean isIdempotent(ProduceRequest request) {
+    if (request.acks() == 0) {
+      return false;
+    }
     for (var topic : request.data().topicData()) {
       if (!topic.partitionData().isEmpty()
           && topic.partitionData().getFirst().records() instanceof MemoryRecords records) {

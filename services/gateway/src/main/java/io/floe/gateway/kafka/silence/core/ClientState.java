@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | Java consumer | a fetch error | it fetches from the new leaders |
 /// | librdkafka, franz-go | the connection is closed | it drops the node that is not listed |
-/// | Java producer | the connection is closed | it gets the *signal* from another survivor |
+/// | Java producer | a produce error, or a close if it sends nothing | it gets the *signal* |
 ///
 /// The signal is `REBOOTSTRAP_REQUIRED`. Nothing else makes a Java producer give up its requests in
 /// flight. It closes only the connections to the brokers that it knows, so the signal must be in
 /// the first response that omits the silent node.
 ///
-/// A connection gets at most one prompt or signal for a loss, and only if it is older than the
+/// A connection gets at most one prompt and one signal for a loss, and only if it is older than the
 /// loss. A client that follows the signal keeps no such connection, so it gets no second one from
 /// any survivor. Unknown clients and producers without idempotence get neither, because a retry
 /// could double or reorder their records.
@@ -68,8 +68,10 @@ public final class ClientState {
   private boolean mustNotRetry;
   private boolean hasBrokerRequests;
 
-  /// The number of the last loss that needs nothing more on this connection.
-  private long settledLoss;
+  private long promptedLoss;
+
+  /// The number of the last loss during which the connection carried metadata.
+  private long toldLoss;
 
   /// Begins with a connection's first request.
   ///
@@ -106,7 +108,9 @@ public final class ClientState {
     hasProducerId = true;
   }
 
-  public void onProduce(int version, boolean isIdempotent) {
+  /// Returns whether the request is refused, which prompts a Java producer. The connection stays
+  /// open, so that it can carry the signal. The producer's sequence numbers keep the order.
+  public boolean onProduce(int version, boolean isIdempotent, @Nullable Loss loss, long nowNanos) {
     hasProducerId |= isIdempotent;
     mustNotRetry |= !isIdempotent;
     isPromptedByClose |=
@@ -115,6 +119,11 @@ public final class ClientState {
           case DROPS_UNLISTED_BROKERS -> version >= PRODUCE_SINCE;
           case UNKNOWN -> false;
         };
+    return library == Library.JAVA
+        && isPromptedByClose
+        && loss != null
+        && loss.isPromptDue(nowNanos)
+        && prompt(loss);
   }
 
   /// Returns whether the fetch gets the error that prompts a Java consumer. A close would not do:
@@ -124,18 +133,17 @@ public final class ClientState {
       return false;
     }
     isPromptedByClose |= library == Library.DROPS_UNLISTED_BROKERS;
-    return library == Library.JAVA && loss != null && loss.isPromptDue(nowNanos) && settle(loss);
+    return library == Library.JAVA && loss != null && loss.isPromptDue(nowNanos) && prompt(loss);
   }
 
   /// Returns whether a Metadata response, which has just been built, carries the signal.
   public boolean onMetadataResponse(int version, @Nullable Loss loss) {
     understandsSignal = library == Library.JAVA && version >= METADATA_SIGNAL_SINCE;
-    return loss != null
-        && settle(loss)
-        && maySignal
-        && understandsSignal
-        && hasProducerId
-        && !mustNotRetry;
+    if (loss == null || !isNews(loss)) {
+      return false;
+    }
+    toldLoss = loss.number();
+    return maySignal && understandsSignal && hasProducerId && !mustNotRetry;
   }
 
   /// Returns whether the connection is to be closed now.
@@ -145,11 +153,12 @@ public final class ClientState {
     if (isIdle && isSpentBootstrap(nowNanos)) {
       return true;
     }
+    // A Java producer gets one turn in which to send a request, for the gentler prompt.
+    int turnsLate = library == Library.JAVA ? 1 : 0;
     return isPromptedByClose
-        && !mustNotRetry
         && loss != null
-        && loss.isCloseDue(nowNanos)
-        && settle(loss);
+        && loss.isCloseDue(turnsLate, nowNanos)
+        && prompt(loss);
   }
 
   private boolean isSpentBootstrap(long nowNanos) {
@@ -161,12 +170,16 @@ public final class ClientState {
         || (isOpenedDuringLoss && idleNanos >= REBOOTSTRAP_IDLE_NANOS);
   }
 
-  /// Returns true at most once for a loss.
-  private boolean settle(Loss loss) {
-    if (loss.number() <= settledLoss || !loss.concerns(openedNanos)) {
+  /// Returns true at most once for a loss, and not after the client has had metadata here.
+  private boolean prompt(Loss loss) {
+    if (mustNotRetry || !isNews(loss) || loss.number() == promptedLoss) {
       return false;
     }
-    settledLoss = loss.number();
+    promptedLoss = loss.number();
     return true;
+  }
+
+  private boolean isNews(Loss loss) {
+    return loss.number() > toldLoss && loss.concerns(openedNanos);
   }
 }

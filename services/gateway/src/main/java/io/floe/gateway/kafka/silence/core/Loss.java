@@ -27,8 +27,8 @@ public record Loss(long number, NodeId node, long noticedNanos, int rank) {
   /// Survivors close connections in turns. A client that lost all of them at once would ask for
   /// metadata on the one that it has left, to the silent node. In a large cluster, the survivors
   /// after the second share two turns.
-  boolean isCloseDue(long nowNanos) {
-    int turn = rank < 2 ? rank : 2 + rank % 2;
+  boolean isCloseDue(int turnsLate, long nowNanos) {
+    int turn = turnsLate + (rank < 2 ? rank : 2 + rank % 2);
     return nowNanos - noticedNanos >= PROMPT_DELAY_NANOS + turn * TURN_NANOS;
   }
 

@@ -1,0 +1,130 @@
+package io.floe.multijvm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.multijvm.cluster.ClusterOptions;
+import io.floe.multijvm.cluster.TestCluster;
+import io.floe.multijvm.net.ServiceProxy;
+import io.floe.testsupport.Waits;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.IntegerDeserializer;
+import org.apache.kafka.common.serialization.IntegerSerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Kafka's Java clients behind a Service while a node is frozen. Their own timeouts are longer than
+/// the test may take, so only the survivors can free them.
+final class SilentHostMultiJvmTest {
+  private static final int PARTITIONS = 6;
+  private static final int HOUR_MILLIS = 3_600_000;
+  private static final String LOSS = "a node is silent";
+
+  @RegisterExtension final ClusterFixture fixture = new ClusterFixture();
+
+  private final List<Future<RecordMetadata>> sent = new ArrayList<>();
+  private final List<List<Integer>> read =
+      IntStream.range(0, PARTITIONS).<List<Integer>>mapToObj(_ -> new ArrayList<>()).toList();
+  private int rounds;
+
+  @Test
+  void theSurvivorsFreeAProducerAndAConsumer() throws Exception {
+    TestCluster cluster =
+        fixture.onLoopback(
+            ClusterOptions.of(3).with("floe.gateway.silent-node-action", "rebootstrap"));
+    var _ = cluster.form(3);
+    createTopic(cluster.kafka(1));
+    try (ServiceProxy service = new ServiceProxy()) {
+      // The clients' first connections lead to the node that will be lost.
+      service.add(cluster.kafka(3));
+      var producer =
+          new KafkaProducer<>(
+              Map.of(
+                  "bootstrap.servers",
+                  service.address(),
+                  "request.timeout.ms",
+                  HOUR_MILLIS,
+                  "delivery.timeout.ms",
+                  2 * HOUR_MILLIS),
+              new IntegerSerializer(),
+              new IntegerSerializer());
+      var consumer =
+          new KafkaConsumer<>(
+              Map.of(
+                  "bootstrap.servers",
+                  service.address(),
+                  "request.timeout.ms",
+                  HOUR_MILLIS,
+                  "auto.offset.reset",
+                  "earliest"),
+              new IntegerDeserializer(),
+              new IntegerDeserializer());
+      try {
+        consumer.assign(
+            IntStream.range(0, PARTITIONS).mapToObj(i -> new TopicPartition("t", i)).toList());
+        runUntilRead(producer, consumer, () -> service.connections() == 0);
+        service.remove(cluster.kafka(3));
+        service.add(cluster.kafka(1));
+        cluster.pause(3);
+        runUntilRead(producer, consumer, () -> true);
+        for (Future<RecordMetadata> each : sent) {
+          assertThat(each).succeedsWithin(Duration.ofMinutes(1));
+        }
+      } finally {
+        cluster.kill(3);
+        producer.close(Duration.ZERO);
+        consumer.close();
+      }
+    }
+    assertThat(Files.readString(cluster.log(1))).contains(LOSS);
+    for (List<Integer> values : read) {
+      assertThat(values).isEqualTo(IntStream.range(0, values.size()).boxed().toList());
+    }
+  }
+
+  private static void createTopic(String node) throws Exception {
+    Map<Integer, List<Integer>> replicas = new HashMap<>();
+    for (int i = 0; i < PARTITIONS; i++) {
+      replicas.put(i, List.of(1 + i % 3, 1 + (i + 1) % 3, 1 + (i + 2) % 3));
+    }
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", node))) {
+      admin.createTopics(List.of(new NewTopic("t", replicas))).all().get();
+    }
+  }
+
+  /// Produces and consumes until every partition has delivered a record of this call.
+  private void runUntilRead(
+      KafkaProducer<Integer, Integer> producer,
+      KafkaConsumer<Integer, Integer> consumer,
+      BooleanSupplier also) {
+    int before = rounds;
+    Waits.await()
+        .pollInSameThread()
+        .until(
+            () -> {
+              for (int partition = 0; partition < PARTITIONS; partition++) {
+                sent.add(producer.send(new ProducerRecord<>("t", partition, null, rounds)));
+              }
+              rounds++;
+              consumer
+                  .poll(Duration.ofMillis(50))
+                  .forEach(record -> read.get(record.partition()).add(record.value()));
+              return read.stream().allMatch(values -> values.size() > before)
+                  && also.getAsBoolean();
+            });
+  }
+}
