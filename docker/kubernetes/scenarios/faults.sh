@@ -49,6 +49,14 @@ scenario_faults() {
   scale
   grow_volumes
   report 'grow the volumes'
+
+  # lose_address deletes the pod at once, so the Service drops it before the producer rebootstraps.
+  upgrade --set config=floe.gateway.silent-node-action=rebootstrap
+  await_healthy
+  ask_load wait
+  lose_address floe-2
+  expect 'silent losses that floe-0 noticed' "$(kubectl logs floe-0 | grep -c 'a node is silent')" 1
+  report "a pod's address vanishes, with rebootstrap"
 }
 
 # Waits until the pod $1 runs another container than $2, and the cluster is healthy.

@@ -62,8 +62,11 @@ floe.conf: |
   {{- end }}
   floe.gateway.listen-host = "0.0.0.0"
   floe.gateway.listen-port = 9092
+  {{- /* Not rebootstrap: a Service keeps the pod of a failed machine until the machine is NotReady. */}}
+  floe.gateway.silent-node-action = refresh
   {{- if .Values.external.enabled }}
   floe.gateway.listeners.external.listen-port = 9094
+  floe.gateway.listeners.external.silent-node-action = refresh
   {{- end }}
   floe.native.listen = "0.0.0.0:9093"
   floe.http.listen = "0.0.0.0:9640"

@@ -173,6 +173,8 @@ final class HelmChartMultiJvmTest {
         "/spec/ports/0/nodePort=30092",
         "/spec/selector/statefulset.kubernetes.io~1pod-name=floe-2");
     assertThat(settings(nodePorts, 2))
+        .containsEntry("floe.gateway.silent-node-action", "refresh")
+        .containsEntry(EXTERNAL + "silent-node-action", "refresh")
         .containsEntry(EXTERNAL + "advertised-host", "192.0.2.3")
         .containsEntry(EXTERNAL + "advertised-port", "30092");
 

@@ -10,6 +10,6 @@ import org.junit.jupiter.api.Test;
 final class KubernetesFaultsMultiJvmTest {
   @Test
   void losesNoAcknowledgedRecordInAnyStep() throws Exception {
-    assertThat(TryKubernetes.run("faults")).hasSize(11);
+    assertThat(TryKubernetes.run("faults")).hasSize(12);
   }
 }

@@ -157,7 +157,6 @@ public final class DataPlane implements AutoCloseable {
 
   /// See [Transport#drop].
   void drop(NodeId node, String cause, Runnable then) {
-    silent.remove(node);
     transport().drop(node, cause, then);
   }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class DataPlaneSilenceTest {
   private static final NodeId SELF = new NodeId(1);
   private static final NodeId OTHER = new NodeId(2);
-  private static final Duration PATIENT = Duration.ofMinutes(10);
+  private static final Duration PATIENT = Duration.ofMinutes(1);
 
   @TempDir Path dir;
 
