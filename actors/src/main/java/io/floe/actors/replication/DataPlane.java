@@ -511,8 +511,8 @@ public final class DataPlane implements AutoCloseable {
     public void onSessionLost(NodeId peer, long sessionNumber, String cause) {
       LOG.atInfo().addKeyValue("peer", peer).addKeyValue("cause", cause).log("data session lost");
       long silentNanos = transport().silentNanos(peer);
-      // A peer that was forgotten has no time.
-      if (silentNanos >= 2 * suspectNanos && silentNanos != Long.MAX_VALUE) {
+      // Aeron's own timeout may end the session a little sooner. A forgotten peer has no time.
+      if (silentNanos >= suspectNanos && silentNanos != Long.MAX_VALUE) {
         silent.add(peer);
       }
       outboxes.lost(peer);

@@ -8,10 +8,18 @@ import io.floe.testsupport.Waits;
 import io.floe.transport.DataAddress;
 import io.floe.transport.TransportException;
 import io.floe.transport.TransportSettings;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +34,8 @@ final class DataPlaneSilenceTest {
 
   /// Each begin and end of a session, with whether the peer was silent then.
   private final List<String> events = new CopyOnWriteArrayList<>();
+
+  private volatile boolean isCut;
 
   private DataPlane plane(NodeId node, Duration timeout) throws TransportException {
     return DataPlane.start(
@@ -55,15 +65,63 @@ final class DataPlaneSilenceTest {
     Waits.await().until(() -> events.size() >= count);
   }
 
-  /// The patient peer sends its signs of life too rarely.
+  /// Passes datagrams to a target, and its replies back, unless the network is cut.
+  private final class Relay implements AutoCloseable {
+    private final DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+
+    Relay(DataAddress target) throws IOException {
+      var to = new InetSocketAddress(target.host(), target.port());
+      Thread.ofPlatform().daemon().start(() -> pass(to));
+    }
+
+    DataAddress address() {
+      return new DataAddress("127.0.0.1", socket.getLocalPort());
+    }
+
+    private void pass(InetSocketAddress target) {
+      // Each publication may send from another port, and ignores the replies to the others.
+      Set<SocketAddress> senders = new HashSet<>();
+      byte[] bytes = new byte[65_536];
+      try {
+        while (true) {
+          DatagramPacket packet = new DatagramPacket(bytes, bytes.length);
+          socket.receive(packet);
+          boolean isReply = packet.getSocketAddress().equals(target);
+          if (!isReply) {
+            senders.add(packet.getSocketAddress());
+          }
+          for (SocketAddress to : isReply ? senders : Set.<SocketAddress>of(target)) {
+            if (!isCut) {
+              socket.send(new DatagramPacket(bytes, packet.getLength(), to));
+            }
+          }
+        }
+      } catch (IOException e) {
+        // The relay was closed.
+      }
+    }
+
+    @Override
+    public void close() {
+      socket.close();
+    }
+  }
+
   @Test
-  void aTimeoutDoesUntilTheNextSession() throws Exception {
-    try (DataPlane tested = plane(SELF, Duration.ofMillis(500));
-        DataPlane peer = plane(OTHER, PATIENT)) {
-      connect(tested, peer);
-      Waits.await().until(() -> events.contains("onSessionLost true"));
-      awaitEvents(events.indexOf("onSessionLost true") + 2);
-      assertThat(events).doesNotContain("onSession true");
+  void aCutNetworkDoesUntilTheNextSession() throws Exception {
+    Duration timeout = Duration.ofSeconds(2);
+    try (DataPlane tested = plane(SELF, timeout);
+        DataPlane peer = plane(OTHER, timeout);
+        Relay toPeer = new Relay(peer.address());
+        Relay toTested = new Relay(tested.address())) {
+      tested.peer(OTHER, toPeer.address());
+      peer.peer(SELF, toTested.address());
+      Waits.await().until(() -> tested.isConnected(OTHER));
+      isCut = true;
+      Waits.await().until(() -> !tested.isConnected(OTHER));
+      assertThat(tested.isSilent(OTHER)).isTrue();
+      isCut = false;
+      Waits.await().until(() -> !tested.isSilent(OTHER));
     }
   }
 

@@ -156,7 +156,7 @@ class GuardRulesTest {
           "TieringAdmin", "isConfigured",
           "Log",
               "nodeId metadata onMetadataChange awaitMetadata isLive leader nativeAddress refusals"
-                  + " schemaValidation clock isServing isCutOff",
+                  + " schemaValidation clock isServing isSilent isCutOff",
           "PartitionLog",
               "id epoch logStartOffset highWatermark logEndOffset confirmLeadership holders"
                   + " readableBytes awaitBeyond endOf keptEnd countInvalid countDelivered"
