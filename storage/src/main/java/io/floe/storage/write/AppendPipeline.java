@@ -31,6 +31,10 @@ public final class AppendPipeline {
   /// and the file system's own writes, it also writes nearly twice its bytes.
   private static final int SAVING_BYPASS_BYTES = 32 << 10;
 
+  /// The same if the journal has its own volume, so that commits seldom wait for the other one.
+  /// While that store saves bandwidth, it is [#BYPASS_BYTES].
+  private static final int OWN_VOLUME_BYPASS_BYTES = 1 << 20;
+
   /// The part of a journal file that one record may take.
   private static final int RECORD_SHARE = 4;
 
@@ -118,9 +122,16 @@ public final class AppendPipeline {
           case ENDS -> 0;
           // Earlier releases keep only the last three records of such a segment.
           case SMALL_APPENDS -> spec.isSyncedLater() ? 0 : TailRecord.APPENDED_BYTES_MAX;
-          case WRITE_AHEAD -> (volume.isSaving() ? SAVING_BYPASS_BYTES : BYPASS_BYTES) - 1;
+          case WRITE_AHEAD -> bypassBytes() - 1;
         };
     return (int) Math.min(ofFormat, journal.capacityBytes() / RECORD_SHARE);
+  }
+
+  private int bypassBytes() {
+    if (journal.isOnOtherDevice()) {
+      return volume.isSaving() ? BYPASS_BYTES : OWN_VOLUME_BYPASS_BYTES;
+    }
+    return volume.isSaving() ? SAVING_BYPASS_BYTES : BYPASS_BYTES;
   }
 
   /// The bytes between two deferred syncs from which a segment is streaming; see [CommitState].

@@ -164,7 +164,7 @@ final class Flushes {
 
   /// Submits what the disk can take.
   ///
-  /// @param isHurried whether appends wait for write-back, or soon will
+  /// @param isHurried whether write-back need not be gentle with commits
   void submit(boolean isHurried) {
     if (nanosUntilRetry(1) == 0) {
       List<Flush> due = List.copyOf(toRetry);

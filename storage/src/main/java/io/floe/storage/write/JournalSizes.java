@@ -8,6 +8,9 @@ final class JournalSizes {
   /// About what a checkpoint should write to each file. Such a write costs little beside its bytes.
   private static final long CHECKPOINT_SEGMENT_BYTES = 384 << 10;
 
+  /// The same if the journal has its own volume, where a larger one costs the segments nothing.
+  private static final long OWN_VOLUME_SEGMENT_BYTES = 1 << 20;
+
   /// A checkpoint of fewer segments is cheap in a journal of any size.
   private static final int FEW_SEGMENTS = 8;
 
@@ -21,8 +24,10 @@ final class JournalSizes {
   private JournalSizes() {}
 
   /// The size that a checkpoint of so many segments counts on. Files never shrink.
-  static long plannedBytes(long capacityBytes, int checkpointSegments, long bytesMax) {
-    long wantedBytes = Math.min(bytesMax, checkpointSegments * CHECKPOINT_SEGMENT_BYTES);
+  static long plannedBytes(
+      long capacityBytes, int checkpointSegments, long bytesMax, boolean hasOwnVolume) {
+    long segmentBytes = hasOwnVolume ? OWN_VOLUME_SEGMENT_BYTES : CHECKPOINT_SEGMENT_BYTES;
+    long wantedBytes = Math.min(bytesMax, checkpointSegments * segmentBytes);
     return checkpointSegments < FEW_SEGMENTS ? capacityBytes : Math.max(capacityBytes, wantedBytes);
   }
 

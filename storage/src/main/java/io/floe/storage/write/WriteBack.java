@@ -195,7 +195,8 @@ final class WriteBack {
     if (nanosUntilRoundIsDue(1) == 0) {
       startRound();
     }
-    flushes.submit(isHurried());
+    // No commit waits behind write-back to another volume.
+    flushes.submit(isHurried() || journal.isOnOtherDevice());
     planJournal();
   }
 
@@ -291,7 +292,8 @@ final class WriteBack {
   }
 
   private long plannedJournalBytes() {
-    return JournalSizes.plannedBytes(journal.capacityBytes(), dirty.inherited(), journalBytesMax);
+    return JournalSizes.plannedBytes(
+        journal.capacityBytes(), dirty.inherited(), journalBytesMax, journal.isOnOtherDevice());
   }
 
   private long nanosUntilSyncIsDue(long maxNanos) {

@@ -1,6 +1,7 @@
 package io.floe.storage.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.floe.model.LogSlice;
 import io.floe.model.SegmentId;
@@ -62,6 +63,26 @@ class BypassTest {
         log.awaitDurable();
       }
       assertThat(store.statistics().writtenBytes() - before).isBetween(20L * LARGE, 22L * LARGE);
+    }
+  }
+
+  @Test
+  void withTheJournalOnAnotherDeviceTheyDoNotWaitForTheirFile(@TempDir Path journals)
+      throws Exception {
+    assumeThat(Files.getAttribute(journals, "unix:dev"))
+        .as("another device")
+        .isNotEqualTo(Files.getAttribute(directory, "unix:dev"));
+    StoreSettings settings = StoreSettings.of(directory.resolve("store"));
+    HeldIo io = new HeldIo(FileChannelIo.create(16));
+    try (SegmentStore store = SegmentStores.open(settings, TUNING, () -> io, journals)) {
+      TestLog log = TestLog.open(store, TestLog.spec(1, 0, false));
+      io.hold(HeldIo.Operation::isSegmentWrite);
+      try {
+        log.appendOneByOne(1, LARGE);
+        assertThat(log.reported()).isOne();
+      } finally {
+        io.release();
+      }
     }
   }
 

@@ -9,20 +9,21 @@ class JournalSizesTest {
 
   @Test
   void plansForTheSegmentsOfTheCheckpointUpToTheLimit() {
-    assertThat(JournalSizes.plannedBytes(16 * MIB, 600, 512 * MIB)).isEqualTo(225 * MIB);
-    assertThat(JournalSizes.plannedBytes(16 * MIB, 10_000, 512 * MIB)).isEqualTo(512 * MIB);
+    assertThat(JournalSizes.plannedBytes(16 * MIB, 600, 512 * MIB, false)).isEqualTo(225 * MIB);
+    assertThat(JournalSizes.plannedBytes(16 * MIB, 60, 512 * MIB, true)).isEqualTo(60 * MIB);
+    assertThat(JournalSizes.plannedBytes(16 * MIB, 10_000, 512 * MIB, false)).isEqualTo(512 * MIB);
   }
 
   @Test
   void plansNoGrowthForFewSegments() {
-    assertThat(JournalSizes.plannedBytes(MIB, 7, 512 * MIB)).isEqualTo(MIB);
-    assertThat(JournalSizes.plannedBytes(MIB, 8, 512 * MIB)).isEqualTo(3 * MIB);
+    assertThat(JournalSizes.plannedBytes(MIB, 7, 512 * MIB, false)).isEqualTo(MIB);
+    assertThat(JournalSizes.plannedBytes(MIB, 8, 512 * MIB, false)).isEqualTo(3 * MIB);
   }
 
   @Test
   void neverPlansLessThanTheFilesHave() {
-    assertThat(JournalSizes.plannedBytes(64 * MIB, 8, 512 * MIB)).isEqualTo(64 * MIB);
-    assertThat(JournalSizes.plannedBytes(64 * MIB, 600, 0)).isEqualTo(64 * MIB);
+    assertThat(JournalSizes.plannedBytes(64 * MIB, 8, 512 * MIB, false)).isEqualTo(64 * MIB);
+    assertThat(JournalSizes.plannedBytes(64 * MIB, 600, 0, false)).isEqualTo(64 * MIB);
   }
 
   @Test
