@@ -2,7 +2,7 @@
 # Starts a Kubernetes cluster of one machine.
 # Sourced by ../try-kubernetes.
 
-readonly POD_RANGE=10.244.0.0/24 SERVICE_RANGE=10.96.0.0/16 DNS_ADDRESS=10.96.0.10 VOLUMES=24
+readonly POD_RANGE=10.244.0.0/24 SERVICE_RANGE=10.96.0.0/16 DNS_ADDRESS=10.96.0.10 VOLUMES=30
 
 # Runs a command in the background, with its output in the log named $1.
 daemon() {

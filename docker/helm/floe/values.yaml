@@ -51,6 +51,11 @@ persistence:
   size: 100Gi
   # Empty: the cluster's default.
   storageClass: ""
+  # A further volume for the journal, so that the others take each byte once. Empty size: none.
+  journal:
+    size: ""
+    # Empty: the class of the other volumes.
+    storageClass: ""
 
 # /dev/shm holds the replication buffers. Only the part in use counts as the pod's memory.
 sharedMemory:

@@ -57,12 +57,12 @@ has_restore_point() {
 }
 
 scenario_restore() {
-  local values=(--set persistence.volumes=2)
+  local values=(--set 'persistence.volumes=2,persistence.journal.size=1Gi')
   helm_chart install "${values[@]}"
   start_object_store
   await_healthy
   start_load
-  report 'install with two volumes for each node'
+  report 'install with two volumes for each node, and one for its journal'
 
   ask_load stop
   floe_outside security init --kubernetes "${BOOTSTRAP%:*}" --out "$RUN/secrets"

@@ -45,7 +45,10 @@ floe.conf: |
   {{- end }}
   floe.node.data-dir = "/var/lib/floe"
   {{- if gt (.Values.persistence.volumes | default 1 | int) 1 }}
-  floe.store.dirs = {{ include "floe.claims" . | replace "data" "/var/lib/floe" | splitList " " | toJson }}
+  floe.store.dirs = {{ include "floe.dataClaims" . | replace "data" "/var/lib/floe" | splitList " " | toJson }}
+  {{- end }}
+  {{- if (.Values.persistence.journal).size }}
+  floe.store.journal-dir = "/var/lib/floe-journal"
   {{- end }}
   floe.cluster.listen = "0.0.0.0:25520"
   floe.cluster.advertised-host = ${POD_NAME}".{{ include "floe.domain" . }}"
@@ -181,8 +184,15 @@ This refuses it before, and says how to go on.
 {{- define "floe.checkClaims" -}}
 {{- $name := include "floe.name" . -}}
 {{- $claims := list -}}
+{{- $journal := dict -}}
 {{- if .Release.IsUpgrade -}}
-  {{- $claims = lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "volumeClaimTemplates" list -}}
+  {{- range lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "volumeClaimTemplates" list -}}
+    {{- if eq .metadata.name "journal" -}}
+      {{- $journal = .spec -}}
+    {{- else -}}
+      {{- $claims = append $claims . -}}
+    {{- end -}}
+  {{- end -}}
 {{- end -}}
 {{- if $claims -}}
   {{- $wanted := .Values.persistence -}}
@@ -191,18 +201,27 @@ This refuses it before, and says how to go on.
   {{- $growth := sub (include "floe.bytes" $wanted.size) (include "floe.bytes" $size) -}}
   {{- $kubectl := printf "kubectl --namespace %s" .Release.Namespace -}}
   {{- $orphan := printf "%s delete statefulset %s --cascade=orphan" $kubectl $name -}}
+  {{- $journalSize := ($wanted.journal).size | default "" -}}
+  {{- $journalClass := ($wanted.journal).storageClass | default $wanted.storageClass -}}
   {{- if lt $growth 0 -}}
     {{- fail (printf "persistence.size is %s, but a volume cannot shrink: set it to %s" $wanted.size $size) -}}
   {{- else if lt $volumes (len $claims) -}}
     {{- fail (printf "persistence.volumes is %d, but the chart cannot remove a volume: set it to %d" $volumes (len $claims)) -}}
+  {{- else if and $journal (not $journalSize) -}}
+    {{- fail (printf "persistence.journal.size is empty, but the journal holds acknowledged records, and the chart cannot remove a volume: set it to %s" $journal.resources.requests.storage) -}}
   {{- else if gt $growth 0 -}}
     {{- $selector := printf "app.kubernetes.io/name=floe,app.kubernetes.io/instance=%s" .Release.Name -}}
     {{- $patch := dict "spec" (dict "resources" (dict "requests" (dict "storage" $wanted.size))) | toJson -}}
-    {{- fail (printf "an upgrade cannot grow the volumes from %s to %s. Run these commands, which stop no pod, and then upgrade again:\n  %s get pvc --selector %s -o name | xargs %s patch --patch '%s'\n  %s" $size $wanted.size $kubectl $selector $kubectl $patch $orphan) -}}
-  {{- else if gt $volumes (len $claims) -}}
+    {{- fail (printf "an upgrade cannot grow the volumes from %s to %s. Run these commands, which stop no pod, and then upgrade again:\n  %s get pvc --selector %s -o name |%s xargs %s patch --patch '%s'\n  %s" $size $wanted.size $kubectl $selector (ternary "" " grep /data |" (empty $journal)) $kubectl $patch $orphan) -}}
+  {{- else if or (gt $volumes (len $claims)) (and $journalSize (not $journal)) -}}
     {{- fail (printf "an upgrade cannot add a volume to a pod. Run this command, which stops no pod, upgrade again, and then delete one pod at a time, from %s-0 up:\n  %s" $name $orphan) -}}
   {{- else if and $wanted.storageClass (ne $wanted.storageClass (dig "spec" "storageClassName" "" (first $claims))) -}}
     {{- fail (printf "an upgrade cannot change the class of a volume. To use %s for new volumes, run this command, which stops no pod, and then upgrade again:\n  %s" $wanted.storageClass $orphan) -}}
+  {{- else if $journal -}}
+    {{- $isResized := ne (include "floe.bytes" $journalSize) (include "floe.bytes" $journal.resources.requests.storage) -}}
+    {{- if or $isResized (and $journalClass (ne $journalClass (dig "storageClassName" "" $journal))) -}}
+      {{- fail (printf "an upgrade cannot change the journal's volume. To use persistence.journal for new volumes, run this command, which stops no pod, and then upgrade again:\n  %s" $orphan) -}}
+    {{- end -}}
   {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -212,6 +231,9 @@ This refuses it before, and says how to go on.
 {{- $replicas := int .Values.replicas -}}
 {{- if and (gt $replicas 0) (lt $replicas (int .Values.seeds)) -}}
 {{- fail (printf "seeds is %d, more than replicas (%d): a new cluster would wait for seeds that never start" (int .Values.seeds) $replicas) -}}
+{{- end -}}
+{{- if and (.Values.persistence.journal).storageClass (not (.Values.persistence.journal).size) -}}
+{{- fail "persistence.journal.storageClass needs persistence.journal.size, such as 4Gi" -}}
 {{- end -}}
 {{- if and .Values.security.secret .Values.replication.keySecret -}}
 {{- fail "replication.keySecret cannot be combined with security.secret, which holds the replication key" -}}

@@ -122,25 +122,32 @@ catalogs: {{ (.Values.tables).profilesSecret | default "" | quote }}
 {{- end }}
 {{- end -}}
 
-{{/* The names of a node's claims, with spaces between them: data data2 data3 */}}
-{{- define "floe.claims" -}}
+{{/* The names of a node's claims for segments, with spaces between them: data data2 data3 */}}
+{{- define "floe.dataClaims" -}}
 data{{ range untilStep 2 (add1 (.Values.persistence.volumes | default 1) | int) 1 }} data{{ . }}{{ end }}
 {{- end -}}
 
+{{- define "floe.claims" -}}
+{{ include "floe.dataClaims" . }}{{ if (.Values.persistence.journal).size }} journal{{ end }}
+{{- end -}}
+
+{{/* Takes a list of the root and the claim's name. */}}
 {{- define "floe.claimSpec" -}}
+{{- $all := (first .).Values.persistence -}}
+{{- $own := ternary $all.journal $all (eq (last .) "journal") -}}
 accessModes: [ReadWriteOnce]
-{{- with .Values.persistence.storageClass }}
+{{- with $own.storageClass | default $all.storageClass }}
 storageClassName: {{ quote . }}
 {{- end }}
 resources:
   requests:
-    storage: {{ .Values.persistence.size }}
+    storage: {{ $own.size }}
 {{- end -}}
 
-{{/* Claim dataN is mounted at /var/lib/floeN. */}}
+{{/* Claim dataN is mounted at /var/lib/floeN, and journal at /var/lib/floe-journal. */}}
 {{- define "floe.dataMounts" -}}
 {{- range $index, $claim := include "floe.claims" . | splitList " " }}
 {{- if $index }}{{ "\n" }}{{ end -}}
-- {name: {{ $claim }}, mountPath: {{ replace "data" "/var/lib/floe" $claim }}}
+- {name: {{ $claim }}, mountPath: {{ $claim | replace "data" "/var/lib/floe" | replace "journal" "/var/lib/floe-journal" }}}
 {{- end }}
 {{- end -}}

@@ -16,7 +16,7 @@ metadata:
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
 spec:
-  {{- include "floe.claimSpec" $ | nindent 2 }}
+  {{- include "floe.claimSpec" (list $ .) | nindent 2 }}
 {{- end }}
 ---
 apiVersion: batch/v1

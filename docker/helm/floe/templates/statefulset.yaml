@@ -129,5 +129,5 @@ spec:
       metadata:
         name: {{ . }}
       spec:
-        {{- include "floe.claimSpec" $ | nindent 8 }}
+        {{- include "floe.claimSpec" (list $ .) | nindent 8 }}
     {{- end }}

@@ -55,13 +55,24 @@ final class FakeKubernetesApi implements AutoCloseable {
 
   /// Adds the StatefulSet, with claims of the class `fast`.
   void addStatefulSet(int claims, String size) {
-    String claim =
-        "{'spec': {'storageClassName': 'fast', 'resources': {'requests': {'storage': '%s'}}}}"
-            .formatted(size);
+    addStatefulSet(Collections.nCopies(claims, claim("data", size)));
+  }
+
+  void addStatefulSetWithJournal(String size, String journalSize) {
+    addStatefulSet(List.of(claim("data", size), claim("journal", journalSize)));
+  }
+
+  private static String claim(String name, String size) {
+    return ("{'metadata': {'name': '%s'},"
+            + " 'spec': {'storageClassName': 'fast', 'resources': {'requests': {'storage': '%s'}}}}")
+        .formatted(name, size);
+  }
+
+  private void addStatefulSet(List<String> claims) {
     documents.put(
         "/apis/apps/v1/namespaces/logs/statefulsets/floe",
         "{'apiVersion': 'apps/v1', 'kind': 'StatefulSet', 'spec': {'volumeClaimTemplates': %s}}"
-            .formatted(Collections.nCopies(claims, claim)));
+            .formatted(claims));
   }
 
   private void group(String name, String kind) {

@@ -344,6 +344,21 @@ final class HelmChartMultiJvmTest {
     assertThat(settings.get("floe.mirror.profiles-dir")).endsWith("/etc/floe-mirror");
   }
 
+  @Test
+  void givesTheJournalItsOwnVolume() throws Exception {
+    HelmChart chart = HelmChart.render("persistence: {storageClass: gp3, journal: {size: 4Gi}}");
+    assertFields(
+        chart.get("StatefulSet/floe").at("/spec/volumeClaimTemplates"),
+        "/0/spec/resources/requests/storage=100Gi",
+        "/1/metadata/name=journal",
+        "/1/spec/resources/requests/storage=4Gi",
+        "/1/spec/storageClassName=gp3");
+    assertFields(chart.container(), "/volumeMounts/1/mountPath=/var/lib/floe-journal");
+    assertThat(settings(chart, 0).get("floe.store.journal-dir")).endsWith("/var/lib/floe-journal");
+    assertThat(HelmChart.helm("persistence: {journal: {storageClass: a}}", "template", "f").err())
+        .contains("needs persistence.journal.size");
+  }
+
   /// Only pods of earlier charts, which have no preStop hook, need this check.
   ///
   /// `updateStrategy: null` is what `--reuse-values` makes of an older release's values.
@@ -420,11 +435,33 @@ final class HelmChartMultiJvmTest {
           1 | 100Gi          | {volumes: 2}         | cannot add a volume
           2 | 100Gi          | {size: 200Gi}        | cannot remove a volume: set it to 2
           1 | 100Gi          | {storageClass: slow} | cannot change the class
+          1 | 100Gi          | {journal: null}      | kind: StatefulSet
+          1 | 100Gi          | {journal: {size: 4Gi}} | cannot add a volume
           """)
   void refusesAChangeOfTheClaimsBeforeKubernetesDoes(
       int claims, String size, String persistence, String expected) throws Exception {
     try (FakeKubernetesApi api = new FakeKubernetesApi()) {
       api.addStatefulSet(claims, size);
+      Commands.Result result = upgrade(api, "persistence: " + persistence);
+
+      assertThat(result.exitCode() == 0 ? result.out() : result.err()).contains(expected);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      textBlock =
+          """
+          {journal: {size: 4096Mi}}                  ; kind: StatefulSet
+          {volumes: 1}                               ; cannot remove a volume: set it to 4Gi
+          {journal: {size: 8Gi}}                     ; cannot change the journal's volume
+          {journal: {size: 4Gi, storageClass: slow}} ; cannot change the journal's volume
+          {size: 1Ti, journal: {size: 4Gi}}          ; -o name | grep /data | xargs
+          """)
+  void refusesAChangeOfTheJournalsClaim(String persistence, String expected) throws Exception {
+    try (FakeKubernetesApi api = new FakeKubernetesApi()) {
+      api.addStatefulSetWithJournal("100Gi", "4Gi");
       Commands.Result result = upgrade(api, "persistence: " + persistence);
 
       assertThat(result.exitCode() == 0 ? result.out() : result.err()).contains(expected);
