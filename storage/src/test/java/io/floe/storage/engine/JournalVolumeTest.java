@@ -172,8 +172,7 @@ class JournalVolumeTest {
     };
   }
 
-  /// After the interruption, the operator keeps the new setting or returns to the old one. The
-  /// short form takes one of the variants at each step.
+  /// After the interruption, the operator keeps the new setting or returns to the old one.
   @ParameterizedTest
   @CsvSource({",a", "a,", "a,b"})
   void aMoveThatIsInterruptedAtAnyStepLosesNothing(@Nullable String from, @Nullable String to)
@@ -182,8 +181,7 @@ class JournalVolumeTest {
     boolean isInterrupted = true;
     int step = 0;
     for (; isInterrupted; step++) {
-      for (int variant :
-          Boolean.getBoolean("floe.test.full") ? List.of(0, 1, 2, 3) : List.of(step % 4)) {
+      for (int variant = 0; variant < 3; variant++) {
         root = Files.createDirectory(parent.resolve("trial"));
         crashAfterWriting(from, 1);
         FaultyIo io = faulty();
@@ -194,14 +192,21 @@ class JournalVolumeTest {
         } catch (StoreException e) {
           assertThat(e).hasMessageContaining("the power is off");
         }
+        PowerLoss nothing = PowerLoss.only(PowerLoss.Fate.KEPT, _ -> true);
         io.applyPowerLoss(
-            variant % 2 == 0
-                ? PowerLoss.everythingUnsynced()
-                : PowerLoss.only(PowerLoss.Fate.KEPT, _ -> true));
+            switch (variant) {
+              case 0 -> PowerLoss.everythingUnsynced();
+              case 1 -> nothing;
+              // Names need not become durable in order.
+              default ->
+                  nothing.withDevice(
+                      root.resolve("data/tail-0.journal"), PowerLoss.everythingUnsynced());
+            });
+        boolean isUndone = (step + variant) % 2 == 0;
 
-        try (SegmentStore store = open(variant < 2 ? to : from)) {
+        try (SegmentStore store = open(isUndone ? from : to)) {
           assertIntact(store, 1);
-          if (variant < 2) {
+          if (!isUndone) {
             assertThat(journals()).as("step %d", step).containsExactly(store.journalDirectory());
           }
         }
