@@ -44,7 +44,14 @@ final class SilentNodeTest {
     fixture.close();
   }
 
+  /// A client's connection to a broker.
   private RawClient connect(String software) throws IOException {
+    RawClient client = open(software);
+    client.call(ApiKeys.LIST_OFFSETS, 7, Requests.listOffsets("t", -1));
+    return client;
+  }
+
+  private RawClient open(String software) throws IOException {
     RawClient client = new RawClient(fixture.port());
     var request =
         new ApiVersionsRequestData().setClientSoftwareName(software).setClientSoftwareVersion("1");
@@ -71,7 +78,7 @@ final class SilentNodeTest {
 
   /// The wait for this close also makes all earlier connections old enough for a loss.
   private void awaitBootstrapClosed() throws IOException {
-    try (RawClient bootstrap = connect(JAVA)) {
+    try (RawClient bootstrap = open(JAVA)) {
       var _ = metadata(bootstrap);
       assertThat(bootstrap.isClosedByPeer()).isTrue();
     }
@@ -87,7 +94,6 @@ final class SilentNodeTest {
           ApiKeys.INIT_PRODUCER_ID, 4, new InitProducerIdRequestData().setTransactionalId(null));
       assertThat(produce(plainProducer, batch("a"))).isEqualTo(Errors.NONE);
       assertThat(fetch(franzGo)).isEqualTo(Errors.NONE);
-      assertThat(fetch(producer)).as("no bootstrap connection").isEqualTo(Errors.NONE);
       awaitBootstrapClosed();
 
       fixture.log.down(LOST);

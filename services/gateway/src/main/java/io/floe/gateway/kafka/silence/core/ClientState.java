@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClientState {
   /// A Java client numbers the requests of all its connections together, from 0. Only its first
   /// connections begin below this, so an idle client is not disconnected again and again.
-  private static final int FIRST_CORRELATION_IDS = 4;
+  private static final int FIRST_CORRELATION_IDS = 8;
 
   static final long BOOTSTRAP_IDLE_NANOS = 1_000_000_000L;
 
@@ -62,7 +62,7 @@ public final class ClientState {
   private Library library = Library.UNKNOWN;
   private int lowestCorrelationId = Integer.MAX_VALUE;
   private long requestNanos;
-  private boolean understandsSignal;
+  private boolean isOlderThanSignal;
   private boolean hasProducerId;
   private boolean isPromptedByClose;
   private boolean mustNotRetry;
@@ -138,12 +138,12 @@ public final class ClientState {
 
   /// Returns whether a Metadata response, which has just been built, carries the signal.
   public boolean onMetadataResponse(int version, @Nullable Loss loss) {
-    understandsSignal = library == Library.JAVA && version >= METADATA_SIGNAL_SINCE;
+    isOlderThanSignal = version < METADATA_SIGNAL_SINCE;
     if (loss == null || !isNews(loss)) {
       return false;
     }
     toldLoss = loss.number();
-    return maySignal && understandsSignal && hasProducerId && !mustNotRetry;
+    return mayRebootstrap() && hasProducerId && !mustNotRetry;
   }
 
   /// Returns whether the connection is to be closed now.
@@ -161,8 +161,14 @@ public final class ClientState {
         && prompt(loss);
   }
 
+  private boolean mayRebootstrap() {
+    return maySignal && library == Library.JAVA && !isOlderThanSignal;
+  }
+
+  /// It need not have carried Metadata: with several addresses, a producer may get its id on a
+  /// second bootstrap connection.
   private boolean isSpentBootstrap(long nowNanos) {
-    if (!maySignal || !understandsSignal || hasBrokerRequests) {
+    if (!mayRebootstrap() || hasBrokerRequests) {
       return false;
     }
     long idleNanos = nowNanos - requestNanos;

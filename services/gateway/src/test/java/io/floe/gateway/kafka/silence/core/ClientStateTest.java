@@ -156,7 +156,16 @@ final class ClientStateTest {
                 .limit(100)
                 .filter(
                     id -> bootstrap(new ClientState(true, null, 0), id).onTick(null, true, LATE)))
-        .containsExactly(0, 2);
+        .containsExactly(0, 2, 4, 6);
+  }
+
+  @Test
+  void closesASecondBootstrapConnectionThatCarriedNoMetadata() {
+    ClientState client = new ClientState(true, null, 0);
+    client.onSoftware(JAVA);
+    client.onRequest(4, true, 0);
+    client.onInitProducerId();
+    assertThat(client.onTick(null, true, LATE)).isTrue();
   }
 
   @Test
