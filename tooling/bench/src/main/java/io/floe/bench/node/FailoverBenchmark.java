@@ -394,7 +394,7 @@ public final class FailoverBenchmark {
     return true;
   }
 
-  /// @param pauses gets the quantities of the clients beside the round's producer
+  /// @param pauses gets the quantities of the other clients that have a target
   private boolean silenceBehindService(
       Round round, FailoverCluster.BehindService cluster, Path logs, Set<String> pauses)
       throws IOException, InterruptedException {
@@ -417,7 +417,10 @@ public final class FailoverBenchmark {
       recordWaits(round);
       for (FailoverClient client : clients.all()) {
         String quantity = "longest pause of the " + client.name() + ", s";
-        pauses.add(quantity);
+        // It first connects to its lost coordinator again, until that attempt times out.
+        if (!client.name().equals(FailoverClient.TRANSACTIONAL)) {
+          pauses.add(quantity);
+        }
         add(round, quantity, client.takeLongestSeconds());
       }
     }

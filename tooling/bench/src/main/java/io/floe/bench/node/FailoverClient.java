@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safety: one thread, beside the client's own.
 final class FailoverClient implements AutoCloseable {
+  static final String TRANSACTIONAL = "Java transactional producer";
+
   private static final Duration STEP = Duration.ofMillis(100);
 
   private final String name;
@@ -78,7 +80,7 @@ final class FailoverClient implements AutoCloseable {
             ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap,
             ProducerConfig.TRANSACTIONAL_ID_CONFIG, id);
     return new FailoverClient(
-        "Java transactional producer",
+        TRANSACTIONAL,
         topic,
         client -> {
           try (var producer =
