@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("full")
 final class FileSystemsMultiJvmTest {
   private static final int BLOCK_BYTES = 4096;
+  private static final String ADVICE = "In production, use ext4 with a journal";
   private static final String DOUBT = "went down with unsynced records";
 
   @RegisterExtension final Nodes nodes = new Nodes();
@@ -64,7 +65,26 @@ final class FileSystemsMultiJvmTest {
           nodes.start(disk.directory().resolve("data"), "--set", "floe.store.io=file_channel");
       floe("", "topic", "create", "t");
       floe("first\n", "produce", "t");
-      assertThat(Files.readString(node.log())).contains("io=file_channel");
+      assertThat(Files.readString(node.log())).contains("io=file_channel").doesNotContain(ADVICE);
+    }
+  }
+
+  @Test
+  void aNodeWarnsOfItsDirectoryOnExt4WithoutAJournal() throws Exception {
+    try (LoopMount disk = mount("ext4")) {
+      disk.unmount();
+      Commands.run("", List.of("tune2fs", "-O", "^has_journal", disk.image().toString())).ok();
+      disk.mount();
+      Path second = Files.createDirectory(disk.directory().resolve("second"));
+
+      NodeProcess node =
+          nodes.start(temporary.resolve("data"), "--set", "floe.store.dirs=[\"" + second + "\"]");
+
+      assertThat(Files.readAllLines(node.log()))
+          .filteredOn(line -> line.contains(second + " is on "))
+          .singleElement()
+          .asString()
+          .contains("WARN", "ext4 without a journal", ADVICE);
     }
   }
 

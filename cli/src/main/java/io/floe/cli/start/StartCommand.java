@@ -1,5 +1,6 @@
 package io.floe.cli.start;
 
+import com.typesafe.config.Config;
 import io.floe.actors.node.NodeRejoinException;
 import io.floe.actors.node.NodeStartException;
 import io.floe.api.admin.Loggers;
@@ -17,6 +18,8 @@ import io.floe.http.HttpServer;
 import io.floe.http.HttpSettings;
 import io.floe.http.diagnostics.Diagnostics;
 import io.floe.server.ServerSettings;
+import io.floe.storage.FileSystemWarnings;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,6 +122,7 @@ public final class StartCommand implements Callable<Integer> {
       RunningNode node = start(settings, logging.levels());
       logging.setNodeId(node.ready().nodeId());
       end.owns(node);
+      FileSystemWarnings.log(directories(settings));
       http.attach(node.api(), node.node()::isMember);
       SecureStart.finish(configuration, node);
       node.awaitMembership(MEMBERSHIP_TIMEOUT);
@@ -133,6 +137,17 @@ public final class StartCommand implements Callable<Integer> {
       end.expectExit(true);
       throw e;
     }
+  }
+
+  /// Where the node keeps data.
+  private static List<Path> directories(ServerSettings settings) {
+    Config store = settings.config().getConfig("floe.store");
+    List<Path> directories = new ArrayList<>(List.of(settings.dataDir()));
+    store.getStringList("dirs").forEach(name -> directories.add(Path.of(name)));
+    if (store.hasPath("journal-dir") && !store.getString("journal-dir").isBlank()) {
+      directories.add(Path.of(store.getString("journal-dir")));
+    }
+    return directories;
   }
 
   private static ServerSettings fitToMemory(ServerSettings settings) {

@@ -16,6 +16,8 @@ public final class Volumes {
   /// XFS is not among them: `cp` shares a file's blocks with its copy, also while the file is open.
   private static final Set<String> IN_PLACE = Set.of("ext4", "tmpfs");
 
+  static final String UNKNOWN = "unknown";
+
   private static final Path SYS_FS = Path.of("/sys/fs");
 
   private Volumes() {}
@@ -47,16 +49,16 @@ public final class Volumes {
     }
   }
 
-  private static String type(Path directory) {
+  static String type(Path directory) {
     try {
       return Files.getFileStore(directory).type();
     } catch (IOException e) {
-      return "unknown";
+      return UNKNOWN;
     }
   }
 
   /// The kernel's name of the block device. Source: makedev(3), sysfs(5).
-  private static String device(Path directory) throws IOException {
+  static String device(Path directory) throws IOException {
     long device = (Long) Files.getAttribute(directory, "unix:dev");
     long major = ((device >>> 8) & 0xFFF) | ((device >>> 32) & 0xFFFFF000L);
     long minor = (device & 0xFF) | ((device >>> 12) & 0xFFFFFF00L);
