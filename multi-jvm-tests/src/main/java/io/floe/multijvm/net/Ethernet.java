@@ -31,7 +31,7 @@ public final class Ethernet {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /// A switch's buffer. Without a queue, veth drops what exceeds its ring of 256 packets.
-  private static final String QUEUE = "pfifo limit 10000";
+  static final String QUEUE = "pfifo limit 10000";
 
   private static final String LOSS_TABLE = "table bridge loss";
 
@@ -68,6 +68,14 @@ public final class Ethernet {
     }
     links.setQueues(QUEUE);
     return links;
+  }
+
+  Namespaces network() {
+    return network;
+  }
+
+  List<Integer> nodes() {
+    return nodes;
   }
 
   private List<Integer> ends() {
@@ -159,7 +167,7 @@ public final class Ethernet {
     inHub(batch.toString(), "tc", "-batch", "-");
   }
 
-  private String inHub(String input, String... command) throws IOException {
+  String inHub(String input, String... command) throws IOException {
     List<String> all = new ArrayList<>(List.of("nsenter", "--net=" + network.hubFile()));
     all.addAll(List.of(command));
     return Programs.feed(input, all.toArray(String[]::new));

@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/// What this process started outside of itself: node processes and namespaces. It ends all of it
-/// when the process ends. What a process could not end because it was killed, the next one does
-/// before it begins: a process is only taken for a left-over when its id and its time of start are
-/// those that were written down, and nobody's name is guessed.
+/// What this process started outside of itself: node processes, namespaces and volumes. It ends all
+/// of it when the process ends. What a process could not end because it was killed, the next one
+/// does before it begins: a process is only taken for a left-over when its id and its time of start
+/// are those that were written down, and nobody's name is guessed.
 ///
 /// Thread-safety: any thread.
 public final class RunRegistry {
@@ -76,6 +76,16 @@ public final class RunRegistry {
     note("processes", pid + "-" + startOf(pid));
   }
 
+  /// Where this process may put a mount point.
+  Path directory() {
+    return directory;
+  }
+
+  /// Writes down a volume that is about to be made here.
+  void making(LoopDevice device) {
+    note("volumes", device.number() + " " + device.image());
+  }
+
   private synchronized void note(String file, String line) {
     try {
       Files.writeString(
@@ -108,6 +118,9 @@ public final class RunRegistry {
           }
         }
       }
+      for (String volume : noted("volumes")) {
+        endVolume(problems, volume);
+      }
       if (problems.isEmpty() && Files.exists(directory)) {
         for (Path file : list(directory)) {
           Files.delete(file);
@@ -129,6 +142,15 @@ public final class RunRegistry {
       }
     }
     attempt(problems, "ip", "netns", "del", namespace);
+  }
+
+  private void endVolume(List<String> problems, String line) {
+    String[] words = line.split(" ", 2);
+    try {
+      new LoopDevice(Integer.parseInt(words[0]), Path.of(words[1]), directory).remove();
+    } catch (IOException e) {
+      problems.add(String.valueOf(e.getMessage()));
+    }
   }
 
   private static void attempt(List<String> problems, String... command) {
