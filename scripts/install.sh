@@ -111,6 +111,15 @@ ensure_mkfs() {
   command -v mkfs.btrfs >/dev/null || install_package btrfs-progs btrfs-progs || true
 }
 
+# Installs what the rented profile of the server benchmark runs, if that is allowed. Without them it
+# says what is missing.
+ensure_rented_tools() {
+  local install_command=''
+  command -v mkfs.ext4 >/dev/null || install_package e2fsprogs e2fsprogs || true
+  command -v tc >/dev/null || install_package iproute2 iproute-tc || true
+  command -v nft >/dev/null || install_package nftables nftables || true
+}
+
 # Installs the library that gives one process a wrong clock, if that is allowed. Without it the clock
 # faults fail.
 ensure_faketime() {

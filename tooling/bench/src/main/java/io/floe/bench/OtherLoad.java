@@ -3,14 +3,18 @@ package io.floe.bench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 /// CPU time that the machine gave to somebody else while a round ran: other processes, and what the
 /// hypervisor stole. A round with much of it says more about the neighbours than about a contender.
+/// The kernel's threads are not somebody else: they run the contenders' write-back and loop
+/// devices.
 ///
 /// Thread-safety: none.
 public final class OtherLoad {
   private static final Path STAT = Path.of("/proc/stat");
+  private static final long KTHREADD = 2;
   private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
 
   // Fields of a process's stat line after its name, from 0: user, system, and the same of its
@@ -58,23 +62,49 @@ public final class OtherLoad {
     return all <= 0 ? Double.NaN : Math.max(0, 100.0 * PROCESSORS * others / all);
   }
 
-  /// This process, its children, and those of them that have ended.
-  private static long ownTicks() throws IOException {
+  /// Of all cores, in percent. Waiting for a disk counts as idle.
+  public double idlePercentSinceBegin() throws IOException {
+    OtherLoad now = begin();
+    long all = now.allTicks - allTicks;
+    return all <= 0
+        ? Double.NaN
+        : 100 - 100.0 * (double) (now.busyTicks - busyTicks) / (double) all;
+  }
+
+  /// This process, its children, those of them that have ended, and the kernel's threads.
+  private static long ownTicks() {
     long ticks = ticks(ProcessHandle.current().pid(), WITH_CHILDREN_LAST);
     try (Stream<ProcessHandle> children = ProcessHandle.current().descendants()) {
       for (ProcessHandle child : children.toList()) {
         ticks += ticks(child.pid(), OWN_LAST);
       }
     }
+    for (ProcessHandle thread : kernelThreads()) {
+      ticks += ticks(thread.pid(), OWN_LAST);
+    }
     return ticks;
   }
 
-  private static long ticks(long pid, int lastField) throws IOException {
-    Path stat = Path.of("/proc", Long.toString(pid), "stat");
-    if (!Files.isReadable(stat)) {
+  /// None in a container, which does not see them.
+  private static List<ProcessHandle> kernelThreads() {
+    return stat(KTHREADD).startsWith(KTHREADD + " (kthreadd)")
+        ? ProcessHandle.of(KTHREADD).stream().flatMap(ProcessHandle::children).toList()
+        : List.of();
+  }
+
+  private static String stat(long pid) {
+    try {
+      return Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
+    } catch (IOException ended) {
+      return "";
+    }
+  }
+
+  private static long ticks(long pid, int lastField) {
+    String line = stat(pid);
+    if (line.isEmpty()) {
       return 0;
     }
-    String line = Files.readString(stat);
     String[] fields = line.substring(line.lastIndexOf(')') + 2).split(" ", -1);
     long ticks = 0;
     for (int i = OWN_FIRST; i <= lastField; i++) {

@@ -34,7 +34,7 @@ public final class RunOptions {
       names = "--dir",
       paramLabel = "DIR",
       description =
-          "Where to make the scratch directory; its disk is the one that is measured (default: the temporary directory).")
+          "Where to make the scratch directory; its disk is the one that is measured (default: the temporary directory, with a loop volume in it if Floe does not support its file system).")
   @Nullable Path directory;
 
   @Option(names = "--strict", description = "Exit with 1 when a target is missed.")
@@ -73,6 +73,11 @@ public final class RunOptions {
 
   public Path directory() {
     return directory == null ? Path.of(System.getProperty("java.io.tmpdir")) : directory;
+  }
+
+  /// Whether the user chose the disk.
+  public boolean hasDirectory() {
+    return directory != null;
   }
 
   /// What decides about the numbers, as a user would type it; no paths.

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -143,6 +144,11 @@ public final class BenchMain implements Runnable {
     private Server(ServerBenchmark.Options load) {
       super("server", context -> ServerBenchmark.run(context, load));
       this.load = load;
+    }
+
+    @Override
+    boolean makesItsVolumes() {
+      return load.isRented();
     }
   }
 
@@ -267,16 +273,27 @@ public final class BenchMain implements Runnable {
       this.benchmark = benchmark;
     }
 
+    /// Whether the servers write to volumes of the benchmark, and not to the scratch directory.
+    boolean makesItsVolumes() {
+      return false;
+    }
+
     @Override
     public Integer call() throws IOException, InterruptedException {
       Progress progress = Progress.onStandardError();
       Path home = home();
-      try (ScratchDirectory scratch = ScratchDirectory.create(options.directory())) {
+      try (ScratchDirectory scratch =
+          options.hasDirectory() || makesItsVolumes()
+              ? ScratchDirectory.create(options.directory())
+              : ScratchDirectory.createOnSupportedFileSystem(options.directory())) {
+        Optional<String> note = makesItsVolumes() ? Optional.empty() : scratch.note();
+        note.ifPresent(progress::step);
         Machine machine = Machine.describe(home, scratch.path());
         Report report =
             benchmark.run(
                 new BenchContext(
                     options, name + options.asArguments(), home, scratch, machine, progress));
+        report = note.map(report::withNote).orElse(report);
         progress.done();
         if (spec != null) {
           spec.commandLine().getOut().print(Table.format(report));

@@ -1,30 +1,83 @@
 package io.floe.bench.disk;
 
 import io.floe.model.FileTrees;
+import io.floe.multijvm.net.LoopVolume;
+import io.floe.storage.io.FileSystemKind;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /// A new directory of our own below one that the user named; everything in it goes when it is
 /// closed, also when the JVM is told to stop.
 ///
 /// Thread-safety: none.
 public final class ScratchDirectory implements AutoCloseable {
-  private final Path path;
-  private final Thread hook;
+  private static final long VOLUME_BYTES_MAX = 64L << 30;
 
-  private ScratchDirectory(Path path) {
+  private final Path path;
+  private final Optional<String> note;
+  private final Closeable removal;
+
+  private ScratchDirectory(Path path, Optional<String> note, Closeable removal) {
     this.path = path;
-    this.hook = new Thread(() -> delete(path), "scratch-cleaner");
+    this.note = note;
+    this.removal = removal;
   }
 
+  /// On the file system of `parent`, whichever that is.
   public static ScratchDirectory create(Path parent) throws IOException {
-    Files.createDirectories(parent);
-    ScratchDirectory scratch =
-        new ScratchDirectory(Files.createTempDirectory(parent.toRealPath(), "floe-bench-"));
-    Runtime.getRuntime().addShutdownHook(scratch.hook);
-    return scratch;
+    return plain(parent, "--dir chose it");
+  }
+
+  /// On a loop volume in `parent`, if Floe does not support the file system of `parent` and this
+  /// process may make one.
+  public static ScratchDirectory createOnSupportedFileSystem(Path parent) throws IOException {
+    FileSystemKind kind = FileSystemKind.of(Files.createDirectories(parent));
+    if (kind.objection().isEmpty()) {
+      return create(parent);
+    }
+    FileStore store = Files.getFileStore(parent);
+    if (store.type().equals("tmpfs")) {
+      return plain(parent, "a loop volume would be in memory too, so name a disk with --dir");
+    }
+    LoopVolume volume;
+    try {
+      volume =
+          LoopVolume.create(parent, Math.min(VOLUME_BYTES_MAX, store.getUsableSpace() / 4 * 3));
+    } catch (IOException e) {
+      return plain(parent, String.valueOf(e.getMessage()));
+    }
+    String note =
+        "file system: ext4 with a journal on an uncapped loop volume, because the temporary directory is on "
+            + kind.name();
+    return new ScratchDirectory(volume.directory(), Optional.of(note), volume::close);
+  }
+
+  /// @param excuse why the directory is not on a loop volume
+  private static ScratchDirectory plain(Path parent, String excuse) throws IOException {
+    Path path =
+        Files.createTempDirectory(Files.createDirectories(parent).toRealPath(), "floe-bench-");
+    Thread hook = new Thread(() -> delete(path), "scratch-cleaner");
+    Runtime.getRuntime().addShutdownHook(hook);
+    return new ScratchDirectory(
+        path, warning(FileSystemKind.of(path), excuse), () -> remove(path, hook));
+  }
+
+  private static Optional<String> warning(FileSystemKind kind, String excuse) {
+    return kind.objection()
+        .map(
+            objection ->
+                "UNSUPPORTED file system: %s (%s), so \"synced\" means only that the sync was called; %s"
+                    .formatted(kind.name(), objection, excuse));
+  }
+
+  /// What a report must say about the file system.
+  public Optional<String> note() {
+    return note;
   }
 
   public Path path() {
@@ -37,7 +90,11 @@ public final class ScratchDirectory implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public void close() throws IOException {
+    removal.close();
+  }
+
+  private static void remove(Path path, Thread hook) {
     delete(path);
     try {
       Runtime.getRuntime().removeShutdownHook(hook);

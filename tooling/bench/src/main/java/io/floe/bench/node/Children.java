@@ -1,12 +1,13 @@
 package io.floe.bench.node;
 
+import io.floe.multijvm.net.RunRegistry;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// The processes that this one started: they end with it, whatever ends it but SIGKILL.
+/// The processes that this one started: they end with it, or after a SIGKILL with the next run.
 ///
 /// Thread-safety: any thread.
 final class Children {
@@ -23,6 +24,7 @@ final class Children {
 
   static void add(ProcessHandle child) {
     RUNNING.add(child);
+    RunRegistry.current().started(child.pid());
     var _ = child.onExit().thenRun(() -> RUNNING.remove(child));
   }
 

@@ -23,33 +23,44 @@ import java.util.function.Supplier;
 /// Thread-safety: none.
 final class LoadedTarget implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(5);
-  private static final int FETCH_BYTES = 1 << 20;
+  static final int FETCH_BYTES = 1 << 20;
 
   /// The size of the topic that the deletion workload deletes: 2 GB on each node.
   private static final long DELETED_RECORDS = 2_000_000;
 
   private final Target target;
-  private final Path disk;
+  private final List<Path> disks;
   private final ClusterConnection connection;
   private final Map<ServerWorkload, String> topics = new EnumMap<>(ServerWorkload.class);
   private final List<String> toDelete = new ArrayList<>();
   private int created;
 
   /// One measurement.
-  record Step(LoadResult result, CpuTime server) {
+  ///
+  /// @param sync how long it took afterwards to write back what the servers had not synced
+  record Step(LoadResult result, CpuTime server, Duration sync) {
     double cpuMicrosPerRecord() {
       return (double) server.all().toNanos() / 1e3 / (double) result.records();
     }
   }
 
   LoadedTarget(Target target, Path disk) {
+    this(target, List.of(disk));
+  }
+
+  /// @param disks the first has the first node's segments
+  LoadedTarget(Target target, List<Path> disks) {
     this.target = target;
-    this.disk = disk;
+    this.disks = disks;
     connection = ClusterConnection.connect(target.server().bootstrap());
   }
 
   String name() {
     return target.name();
+  }
+
+  Target target() {
+    return target;
   }
 
   CpuTime cpuTime() throws IOException {
@@ -67,7 +78,7 @@ final class LoadedTarget implements AutoCloseable {
     LoadGenerator generator = generator(workload);
     if (workload.isMixed()) {
       MixedLoad others = new MixedLoad(this::createForOneStep, workload == ServerWorkload.SKEWED);
-      PageCache.writeBack(disk);
+      writeBack();
       return measure(
           () -> others.beside(() -> generator.produce(workload.load, duration, _ -> {}), duration));
     }
@@ -75,14 +86,26 @@ final class LoadedTarget implements AutoCloseable {
     return measure(() -> generator.produce(load, duration, _ -> {}));
   }
 
-  /// Fills another topic, and deletes it as the workload begins.
-  Step produceDuringDeletion(ServerWorkload workload, Duration duration)
-      throws IOException, InterruptedException {
+  /// Produces at least so many records, at full speed.
+  void leadIn(ServerWorkload workload, long records) throws IOException, InterruptedException {
+    LoadGenerator generator = generator(workload);
+    fill(() -> generator.produce(workload.load, Duration.ofMillis(500), _ -> {}), records);
+    writeBack();
+  }
+
+  /// Returns the name of a new topic for [#produceDuringDeletion].
+  String fillForDeletion() throws IOException, InterruptedException {
     ServerWorkload bulk = ServerWorkload.BULK;
     String deleted = create("deleted", bulk.partitions, bulk.load);
     LoadGenerator filler = connection.loadGenerator(deleted);
     fill(() -> filler.produce(bulk.load, Duration.ofMillis(500), _ -> {}), DELETED_RECORDS);
-    PageCache.writeBack(disk);
+    writeBack();
+    return deleted;
+  }
+
+  /// Deletes another topic as the workload begins.
+  Step produceDuringDeletion(ServerWorkload workload, String deleted, Duration duration)
+      throws IOException, InterruptedException {
     LoadGenerator generator = generator(workload);
     Step step =
         measure(
@@ -92,7 +115,7 @@ final class LoadedTarget implements AutoCloseable {
               deletion.join();
               return result;
             });
-    FreeSpace.awaitLevel(disk);
+    FreeSpace.awaitLevel(disks.getFirst());
     return step;
   }
 
@@ -115,15 +138,26 @@ final class LoadedTarget implements AutoCloseable {
     return measure(() -> generator.consume(workload.partitions, FETCH_BYTES, LIMIT, _ -> {}));
   }
 
-  private Step measure(Supplier<LoadResult> run) throws IOException, InterruptedException {
+  Step measure(Supplier<LoadResult> run) throws IOException, InterruptedException {
     CpuTime before = cpuTime();
-    Step step = new Step(run.get(), cpuTime().since(before));
-    PageCache.writeBack(disk);
-    return step;
+    LoadResult result = run.get();
+    long endedNanos = System.nanoTime();
+    CpuTime server = cpuTime().since(before);
+    writeBack();
+    return new Step(result, server, Duration.ofNanos(System.nanoTime() - endedNanos));
   }
 
-  private LoadGenerator generator(ServerWorkload workload)
-      throws IOException, InterruptedException {
+  void writeBack() throws IOException, InterruptedException {
+    for (Path disk : disks) {
+      PageCache.writeBack(disk);
+    }
+  }
+
+  LoadGenerator generator(String topic) {
+    return connection.loadGenerator(topic);
+  }
+
+  LoadGenerator generator(ServerWorkload workload) throws IOException, InterruptedException {
     String topic = topics.get(workload);
     if (topic == null) {
       topic = create(workload.title(), workload.partitions, workload.load.atRate(0));
@@ -139,12 +173,26 @@ final class LoadedTarget implements AutoCloseable {
     return connection.loadGenerator(topic);
   }
 
+  /// A topic with these replicas of each partition, which the next clean-up deletes.
+  String createAssigned(String name, Map<Integer, List<Integer>> replicas)
+      throws InterruptedException {
+    String topic = nextTopic(name);
+    target.createTopic(topic, replicas);
+    toDelete.add(topic);
+    awaitTopic(connection, topic, ServerWorkload.BULK.load);
+    return topic;
+  }
+
+  private String nextTopic(String name) {
+    return name + "-" + target.topicConfig().size() + "-" + created++;
+  }
+
   private String create(String name, int partitions, ProduceLoad load)
       throws IOException, InterruptedException {
-    String topic = name + "-" + target.topicConfig().size() + "-" + created++;
+    String topic = nextTopic(name);
     target.createTopic(topic, partitions);
     awaitTopic(connection, topic, load);
-    PageCache.writeBack(disk);
+    writeBack();
     return topic;
   }
 
@@ -174,13 +222,23 @@ final class LoadedTarget implements AutoCloseable {
     if (topic != null) {
       toDelete.add(topic);
     }
+    deleteListed();
+  }
+
+  void deleteAllTopics() throws IOException, InterruptedException {
+    toDelete.addAll(topics.values());
+    topics.clear();
+    deleteListed();
+  }
+
+  private void deleteListed() throws IOException, InterruptedException {
     if (!toDelete.isEmpty()) {
       for (String each : toDelete) {
         target.deleteTopic(each);
       }
       toDelete.clear();
-      FreeSpace.awaitLevel(disk);
-      PageCache.writeBack(disk);
+      FreeSpace.awaitLevel(disks.getFirst());
+      writeBack();
     }
   }
 

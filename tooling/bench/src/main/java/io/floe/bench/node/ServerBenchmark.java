@@ -38,7 +38,7 @@ public final class ServerBenchmark {
 
   /// Otherwise a step would overwrite the files of the previous step's topic, which is faster than
   /// filling new ones.
-  private static final List<String> NO_RECYCLING = List.of("--set", "floe.store.pool-files-max=0");
+  static final List<String> NO_RECYCLING = List.of("--set", "floe.store.pool-files-max=0");
 
   /// What is measured.
   public static final class Options {
@@ -55,8 +55,15 @@ public final class ServerBenchmark {
         paramLabel = "WORKLOAD",
         description =
             "Some of bulk (with the reads), small, wide, many, lone, mixed, skewed, steady, spread,"
-                + " deletion, idempotent and lz4, and for a cluster loss, delay and encrypted.")
+                + " deletion, idempotent and lz4, and for a cluster loss, delay and encrypted."
+                + " With --rented: bulk, usual, backlog, journal, written, deletion and backfill, or for a cluster link, repair and latency.")
     List<ServerWorkload> only = new ArrayList<>();
+
+    @Option(
+        names = "--rented",
+        description =
+            "Give each node a capped volume, and in a cluster a capped link with a round trip of 1 ms. Needs root.")
+    boolean isRented;
 
     @Mixin WarmUp warmUp = new WarmUp();
 
@@ -64,6 +71,22 @@ public final class ServerBenchmark {
 
     public Options(int nodes) {
       this.nodes = nodes;
+    }
+
+    public boolean isRented() {
+      return isRented;
+    }
+
+    String asArguments() {
+      return (isRented ? " --rented" : "")
+          + " --nodes "
+          + nodes
+          + warmUp.asArgument()
+          + (only.isEmpty()
+              ? ""
+              : only.stream()
+                  .map(ServerWorkload::title)
+                  .collect(Collectors.joining(",", " --only ", "")));
     }
   }
 
@@ -89,6 +112,9 @@ public final class ServerBenchmark {
       throws IOException, InterruptedException {
     check(options);
     options.charts.prepare();
+    if (options.isRented) {
+      return RentedBenchmark.run(context, options);
+    }
     try (ServerLinks links = ServerLinks.open(options.nodes)) {
       return new ServerBenchmark(context, options, links).run();
     }
@@ -100,6 +126,18 @@ public final class ServerBenchmark {
     }
     options.warmUp.check();
     for (ServerWorkload workload : options.only) {
+      List<ServerWorkload> rented = ServerWorkload.rented(options.nodes);
+      if (options.isRented && !rented.contains(workload)) {
+        throw new BenchException(
+            "--only %s: --rented with --nodes %d has only %s"
+                .formatted(
+                    workload.title(),
+                    options.nodes,
+                    rented.stream().map(ServerWorkload::title).collect(Collectors.joining(", "))));
+      }
+      if (!options.isRented && workload.needsRented()) {
+        throw new BenchException("--only " + workload.title() + ": needs --rented");
+      }
       if (options.nodes == 1 && workload.needsCluster()) {
         throw new BenchException("--only " + workload.title() + ": needs --nodes 2 or more");
       }
@@ -123,7 +161,7 @@ public final class ServerBenchmark {
     settings.put("floe", FloeServer.FLAGS + " " + String.join(" ", NO_RECYCLING));
     return new Report(
         "server",
-        context.command() + ownArguments(),
+        context.command() + options.asArguments(),
         !context.options().isQuick(),
         context.machine(),
         settings,
@@ -230,19 +268,8 @@ public final class ServerBenchmark {
     return KafkaServer.start(directory, KafkaServer.HEAP_FLAGS, hosts, keys);
   }
 
-  private String ownArguments() {
-    return " --nodes "
-        + options.nodes
-        + options.warmUp.asArgument()
-        + (options.only.isEmpty()
-            ? ""
-            : options.only.stream()
-                .map(ServerWorkload::title)
-                .collect(Collectors.joining(",", " --only ", "")));
-  }
-
-  private static List<LoadedTarget> inTurn(List<LoadedTarget> targets, int round) {
-    List<LoadedTarget> order = new ArrayList<>(targets);
+  static <T> List<T> inTurn(List<T> targets, int round) {
+    List<T> order = new ArrayList<>(targets);
     Collections.rotate(order, -round);
     return order;
   }
@@ -302,7 +329,7 @@ public final class ServerBenchmark {
     LoadedTarget.Step result = target.produce(workload, rate, duration);
     if (workload == ServerWorkload.DELETION) {
       report.add(title, target.name() + ServerReport.UNDISTURBED, result);
-      result = target.produceDuringDeletion(workload, duration);
+      result = target.produceDuringDeletion(workload, target.fillForDeletion(), duration);
     }
     report.add(title, target.name(), result);
   }

@@ -28,7 +28,8 @@ final class ServerReport {
   static final String READ = "catch-up read";
   static final String READ_AGAIN = "second read";
 
-  private static final String P99 = "p99 ms";
+  static final String P99 = "p99 ms";
+  static final String JIT = "JIT % of server CPU";
   private static final String P999 = "p99.9 ms";
   private static final String CPU = "server CPU µs a record";
   private static final double BULK_CPU_MAX = 1;
@@ -52,13 +53,18 @@ final class ServerReport {
   }
 
   void add(String workload, String contender, LoadedTarget.Step step) {
+    log.add(workload, contender, RATE, step.result().recordsPerSecond());
+    addCosts(log, workload, contender, step);
+  }
+
+  /// All of a step but its rate.
+  static void addCosts(RoundLog log, String workload, String contender, LoadedTarget.Step step) {
     LoadResult result = step.result();
-    log.add(workload, contender, RATE, result.recordsPerSecond());
     log.add(workload, contender, CPU, step.cpuMicrosPerRecord());
     log.add(workload, contender, P50, result.latencyMillis(50));
     log.add(workload, contender, P99, result.latencyMillis(99));
     log.add(workload, contender, P999, result.latencyMillis(99.9));
-    log.add(workload, contender, "JIT % of server CPU", step.server().compilingPercent());
+    log.add(workload, contender, JIT, step.server().compilingPercent());
     long errors = result.errors().values().stream().mapToLong(Long::longValue).sum();
     log.add(workload, contender, "errors", (double) errors);
   }

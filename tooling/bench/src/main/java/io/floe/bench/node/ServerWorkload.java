@@ -2,6 +2,7 @@ package io.floe.bench.node;
 
 import io.floe.adminclient.ProduceLoad;
 import io.floe.adminclient.ProduceOptions.Compression;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -21,7 +22,17 @@ enum ServerWorkload {
   LZ4(6, BULK.load.withBatches(Compression.LZ4, true), 0, 0),
   LOSS(6, BULK.load, 0, 0),
   DELAY(6, BULK.load, 0, 0),
-  ENCRYPTED(6, BULK.load, 0, 1);
+  ENCRYPTED(6, BULK.load, 0, 1),
+
+  // Only in the rented profile, whose targets are in RentedReport.
+  USUAL(60, new ProduceLoad(1024, 16, 4, 4, 5), 0, 0),
+  BACKLOG(60, new ProduceLoad(1024, 16, 60, 2, 5), 0, 0),
+  JOURNAL(60, USUAL.load, 0, 0),
+  WRITTEN(60, USUAL.load, 0, 0),
+  BACKFILL(100, STEADY.load, 0, 0),
+  LINK(6, BULK.load, 0, 0),
+  REPAIR(6, BULK.load, 0, 0),
+  LATENCY(6, new ProduceLoad(1024, 16, 1, 2, 5), 0, 0);
 
   final int partitions;
 
@@ -65,9 +76,22 @@ enum ServerWorkload {
         });
   }
 
+  boolean needsRented() {
+    return compareTo(USUAL) >= 0;
+  }
+
+  /// The workloads of the rented profile.
+  static List<ServerWorkload> rented(int nodes) {
+    return nodes == 1
+        ? List.of(BULK, USUAL, BACKLOG, JOURNAL, WRITTEN, DELETION, BACKFILL)
+        : List.of(LINK, REPAIR, LATENCY);
+  }
+
   /// Whether it runs without being named in `--only`.
   boolean isDefault(int nodes) {
-    return this != MANY && (nodes == 1 ? !needsCluster() : this != WIDE && !hasFixedRate());
+    return this != MANY
+        && !needsRented()
+        && (nodes == 1 ? !needsCluster() : this != WIDE && !hasFixedRate());
   }
 
   /// Whether Kafka also runs it with a sync for every request.

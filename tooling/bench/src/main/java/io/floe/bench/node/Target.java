@@ -2,6 +2,7 @@ package io.floe.bench.node;
 
 import io.floe.bench.BenchException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +14,9 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /// A server and how its topics are configured: what a client is pointed at.
@@ -26,6 +29,25 @@ record Target(String name, Server server, Map<String, String> topicConfig) {
     NewTopic created =
         new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(topicConfig);
     ask(admin -> admin.createTopics(Set.of(created)).all().get(ADMIN_SECONDS, TimeUnit.SECONDS));
+  }
+
+  /// @param replicas the ids of each partition's nodes, the leader first
+  void createTopic(String topic, Map<Integer, List<Integer>> replicas) throws InterruptedException {
+    NewTopic created = new NewTopic(topic, replicas).configs(topicConfig);
+    ask(admin -> admin.createTopics(Set.of(created)).all().get(ADMIN_SECONDS, TimeUnit.SECONDS));
+  }
+
+  /// Returns when the copying has been ordered.
+  void reassign(String topic, Map<Integer, List<Integer>> replicas) throws InterruptedException {
+    Map<TopicPartition, Optional<NewPartitionReassignment>> moves = new HashMap<>();
+    replicas.forEach(
+        (partition, nodes) ->
+            moves.put(
+                new TopicPartition(topic, partition),
+                Optional.of(new NewPartitionReassignment(nodes))));
+    ask(
+        admin ->
+            admin.alterPartitionReassignments(moves).all().get(ADMIN_SECONDS, TimeUnit.SECONDS));
   }
 
   /// Gives a topic that exists this target's configs.

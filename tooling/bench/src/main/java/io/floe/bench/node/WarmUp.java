@@ -13,8 +13,9 @@ import picocli.CommandLine.Option;
 /// Loads a system until its JIT compilers take little of its CPU time.
 public final class WarmUp {
   private static final int SECONDS = 240;
+  private static final int SECONDS_RENTED = 30;
   private static final double SETTLED_PERCENT = 5;
-  private static final double COLD_PERCENT = 15;
+  static final double COLD_PERCENT = 15;
 
   @Option(
       names = "--warm-up",
@@ -23,7 +24,9 @@ public final class WarmUp {
           "End a system's warm-up after about this time, even if its JIT compilers are still busy"
               + " (default: "
               + SECONDS
-              + "; 0 with --quick).")
+              + "; "
+              + SECONDS_RENTED
+              + " with --rented; 0 with --quick).")
   @Nullable Integer seconds;
 
   /// Some seconds of load.
@@ -43,8 +46,12 @@ public final class WarmUp {
   }
 
   Duration limit(BenchContext context) {
+    return limit(context, SECONDS);
+  }
+
+  private Duration limit(BenchContext context, int usual) {
     return Duration.ofSeconds(
-        Objects.requireNonNullElse(seconds, context.options().isQuick() ? 0 : SECONDS));
+        Objects.requireNonNullElse(seconds, context.options().isQuick() ? 0 : usual));
   }
 
   /// Returns the report's note on how far the warm-up got. A quick run without a warm-up has none.
@@ -56,6 +63,26 @@ public final class WarmUp {
           ? Optional.empty()
           : Optional.of("no warm-up of " + name + ". " + Report.COLD);
     }
+    Outcome outcome = load(context, name, server, pass, limit);
+    return Optional.of(
+        outcome.note() + (outcome.percent() > COLD_PERCENT ? ". " + Report.COLD : ""));
+  }
+
+  /// Returns the report's note. It never calls the run cold: while a cap is the limit and the cores
+  /// have time to spare, compilation does not change a rate.
+  String runBeforeCaps(BenchContext context, String name, Server server, Pass pass)
+      throws IOException, InterruptedException {
+    Duration limit = limit(context, SECONDS_RENTED);
+    return limit.isZero()
+        ? "no warm-up of " + name
+        : load(context, name, server, pass, limit).note();
+  }
+
+  private record Outcome(String note, double percent) {}
+
+  private static Outcome load(
+      BenchContext context, String name, Server server, Pass pass, Duration limit)
+      throws IOException, InterruptedException {
     long beganNanos = System.nanoTime();
     double percent = 100;
     while (percent > SETTLED_PERCENT && System.nanoTime() - beganNanos < limit.toNanos()) {
@@ -64,12 +91,9 @@ public final class WarmUp {
       pass.run();
       percent = CpuTime.of(server.pids()).since(before).compilingPercent();
     }
-    return Optional.of(
-        "warm-up of %s: %d s, until JIT took %.0f %% of the CPU%s"
-            .formatted(
-                name,
-                Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds(),
-                percent,
-                percent > COLD_PERCENT ? ". " + Report.COLD : ""));
+    return new Outcome(
+        "warm-up of %s: %d s, until JIT took %.0f %% of the CPU"
+            .formatted(name, Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds(), percent),
+        percent);
   }
 }

@@ -1,5 +1,6 @@
 package io.floe.bench.report;
 
+import io.floe.storage.io.FileSystemKind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,7 +38,20 @@ public record Machine(
         procField(Path.of("/proc/cpuinfo"), "model name"),
         Runtime.getRuntime().availableProcessors(),
         totalMemoryBytes(),
-        Files.getFileStore(directory).type());
+        FileSystemKind.of(directory).name());
+  }
+
+  /// For a benchmark whose servers write elsewhere.
+  public Machine writingTo(Path directory) {
+    return new Machine(
+        time,
+        commit,
+        jdk,
+        kernel,
+        cpu,
+        processors,
+        memoryBytes,
+        FileSystemKind.of(directory).name());
   }
 
   private static String commit(Path home) {

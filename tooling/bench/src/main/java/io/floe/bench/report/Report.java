@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// Everything that one run found.
 ///
@@ -52,6 +53,13 @@ public record Report(
       List<Ratio> ratios,
       List<Limit> limits) {
     this(benchmark, command, isMeasurement, machine, settings, series, ratios, limits, List.of());
+  }
+
+  /// With this note before the others.
+  public Report withNote(String note) {
+    List<String> all = Stream.concat(Stream.of(note), notes.stream()).toList();
+    return new Report(
+        benchmark, command, isMeasurement, machine, settings, series, ratios, limits, all);
   }
 
   public boolean areTargetsMet() {

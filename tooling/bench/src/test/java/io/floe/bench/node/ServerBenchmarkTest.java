@@ -65,6 +65,16 @@ final class ServerBenchmarkTest {
     assertThat(run.output())
         .contains("\n  network: a namespace for each node, MTU 1500")
         .containsPattern("\n  delay: (skipped, because|bulk with 1 ms)");
+    Map<String, Double> medians = medians();
+    for (String system : List.of(ServerReport.FLOE, ServerReport.KAFKA)) {
+      assertThat(medians.get("loss, " + system + ", records/s")).isPositive();
+      assertThat(medians).containsKey("loss, " + system + ", % of packets dropped");
+      assertThat(medians.get("encrypted, " + system + ", records/s")).isPositive();
+    }
+    assertNothingIsLeft(run);
+  }
+
+  private Map<String, Double> medians() throws IOException {
     Map<String, Double> medians = new HashMap<>();
     for (JsonNode series :
         new ObjectMapper().readTree(directory.resolve("report.json").toFile()).path("series")) {
@@ -76,13 +86,53 @@ final class ServerBenchmarkTest {
                   .toList()),
           series.at("/spread/median").asDouble());
     }
-    for (String system : List.of(ServerReport.FLOE, ServerReport.KAFKA)) {
-      assertThat(medians.get("loss, " + system + ", records/s")).isPositive();
-      assertThat(medians).containsKey("loss, " + system + ", % of packets dropped");
-      assertThat(medians.get("encrypted, " + system + ", records/s")).isPositive();
+    return medians;
+  }
+
+  private static void assertNothingIsLeft(Ended run) throws IOException {
+    // A namespace is a mount too.
+    assertThat(Path.of("/proc/mounts"))
+        .content()
+        .doesNotContain("/" + run.pid() + "-", "/floe-" + run.pid() + "-");
+  }
+
+  private Ended rented(String arguments) throws IOException, InterruptedException {
+    Assumptions.assumeTrue(Files.isWritable(Path.of("/dev/loop-control")), "needs loop devices");
+    Ended run = bench("--rented --quick --rounds 1 " + arguments);
+    assertThat(run.exitCode()).as(run.output()).isZero();
+    assertThat(run.output()).contains(", ext4 with a journal\n").doesNotContain("UNSUPPORTED");
+    assertNothingIsLeft(run);
+    return run;
+  }
+
+  @Test
+  void rentedNodeWritesEachByteToItsOwnVolumes() throws Exception {
+    Ended run = rented("--only bulk,journal,written");
+
+    assertThat(run.output()).contains(RentedReport.FLOE_JOURNAL + " ÷ " + ServerReport.KAFKA);
+    Map<String, Double> medians = medians();
+    for (String row :
+        List.of(
+            "bulk, " + ServerReport.FLOE,
+            "bulk, " + ServerReport.KAFKA,
+            "usual, " + RentedReport.FLOE_JOURNAL)) {
+      assertThat(medians.get(row + ", " + RentedReport.VOLUME_BYTES)).as(row).isGreaterThan(0.9);
     }
-    try (Stream<Path> namespaces = Files.list(Path.of("/run/netns"))) {
-      assertThat(namespaces).noneMatch(each -> each.toString().contains("-" + run.pid() + "-"));
+    assertThat(medians.get("usual, " + RentedReport.FLOE_WRITTEN + ", records/s")).isPositive();
+  }
+
+  @Test
+  void rentedClusterRunsOnCappedAndDelayedLinks() throws Exception {
+    Ended run = rented("--nodes 3");
+
+    assertThat(run.output()).contains("adds 1 ms between nodes, and an idle round trip took");
+    Map<String, Double> medians = medians();
+    for (String system : List.of(ServerReport.FLOE, ServerReport.KAFKA)) {
+      // A byte enters the leader, and leaves it for at least one follower.
+      assertThat(medians.get("link, " + system + ", " + RentedReport.LINK_BYTES)).isGreaterThan(3);
+      assertThat(medians.get("latency, " + system + ", " + RentedReport.ROUND_TRIP))
+          .isGreaterThan(1);
+      assertThat(medians.get("repair, " + system + ", records/s")).isPositive();
     }
   }
 
@@ -92,5 +142,8 @@ final class ServerBenchmarkTest {
     assertThat(alone.exitCode()).isEqualTo(1);
     assertThat(alone.output()).contains("--only encrypted: needs --nodes 2 or more");
     assertThat(bench("--warm-up=-1").output()).contains("--warm-up -1: must not be negative");
+    assertThat(bench("--only usual").output()).contains("--only usual: needs --rented");
+    assertThat(bench("--rented --only link").output())
+        .contains("--only link: --rented with --nodes 1 has only bulk, usual,");
   }
 }

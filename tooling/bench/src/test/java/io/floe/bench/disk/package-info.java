@@ -1,0 +1,4 @@
+@NullMarked
+package io.floe.bench.disk;
+
+import org.jspecify.annotations.NullMarked;
