@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -24,6 +25,8 @@ public final class RoundTrips implements AutoCloseable {
 
   private final DatagramSocket near;
   private final DatagramSocket far;
+  private final SocketAddress nearAddress;
+  private final SocketAddress farAddress;
   private final List<Long> nanos = new ArrayList<>();
   private final CountDownLatch enough = new CountDownLatch(SAMPLES_MIN);
   private final Thread thread =
@@ -32,6 +35,9 @@ public final class RoundTrips implements AutoCloseable {
   private RoundTrips(DatagramSocket near, DatagramSocket far) {
     this.near = near;
     this.far = far;
+    // A closed socket no longer tells.
+    nearAddress = near.getLocalSocketAddress();
+    farAddress = far.getLocalSocketAddress();
   }
 
   static RoundTrips start(Namespaces network, int from, int to) throws IOException {
@@ -51,7 +57,7 @@ public final class RoundTrips implements AutoCloseable {
     try {
       for (long number = 0; ; number++) {
         long beganNanos = System.nanoTime();
-        if (passes(near, far, number) && passes(far, near, number)) {
+        if (passes(near, far, farAddress, number) && passes(far, near, nearAddress, number)) {
           nanos.add(System.nanoTime() - beganNanos);
           enough.countDown();
         }
@@ -62,11 +68,11 @@ public final class RoundTrips implements AutoCloseable {
     }
   }
 
-  private static boolean passes(DatagramSocket from, DatagramSocket to, long number)
+  private static boolean passes(
+      DatagramSocket from, DatagramSocket to, SocketAddress address, long number)
       throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES).putLong(0, number);
-    DatagramPacket packet =
-        new DatagramPacket(bytes.array(), Long.BYTES, to.getLocalSocketAddress());
+    DatagramPacket packet = new DatagramPacket(bytes.array(), Long.BYTES, address);
     from.send(packet);
     try {
       do {
