@@ -31,6 +31,7 @@ final class RentedReport {
   static final String VOLUME_USE = "% of the busiest volume's cap";
   static final String VOLUME_BYTES = "bytes written to volumes for each byte";
   static final String LINK_BYTES = "bytes on links for each byte";
+  static final String LINK_USE_IN = "% of the links' cap, in";
   static final String ROUND_TRIP = "round trip ms, median";
 
   /// What gp3 allows. It is counted and not enforced, because the kernel's cap would count writes
@@ -39,6 +40,9 @@ final class RentedReport {
 
   /// With less, the cores may have been the limit.
   private static final double IDLE_PERCENT_MIN = 20;
+
+  /// A Kafka that is cold or short of CPU time does not reach the cap, which would flatter Floe.
+  private static final double KAFKA_CAP_PERCENT_MIN = 85;
 
   /// The kernel lets a burst pass after a pause.
   private static final double CAP_PERCENT_MAX = 110;
@@ -93,11 +97,7 @@ final class RentedReport {
     double seconds = usage.step().result().seconds();
     double percentPerByte = 100 / (seconds * links.nodes() * RentedHardware.LINK_BYTES_PER_SECOND);
     var counters = links.counters();
-    log.add(
-        workload,
-        contender,
-        "% of the links' cap, in",
-        percentPerByte * (double) counters.receivedBytes());
+    log.add(workload, contender, LINK_USE_IN, percentPerByte * (double) counters.receivedBytes());
     log.add(
         workload,
         contender,
@@ -139,6 +139,7 @@ final class RentedReport {
         case LINK -> {
           compare(title, RATE, FLOE, KAFKA, Direction.AT_LEAST, 1);
           compare(title, LINK_BYTES, FLOE, KAFKA, Direction.AT_MOST, 1.1);
+          requireFull(title, LINK_USE_IN);
         }
         case REPAIR -> compare(title, RATE, FLOE, KAFKA, Direction.AT_LEAST, 0.9);
         case LATENCY ->
@@ -157,6 +158,14 @@ final class RentedReport {
   private void judgeVolume(String workload, String subject, double target) {
     compare(workload, RATE, subject, KAFKA, Direction.AT_LEAST, target);
     limits.add(Limit.atMost(log.get(workload, subject, WRITES), WRITES_MAX));
+    requireFull(workload, VOLUME_USE);
+  }
+
+  private void requireFull(String workload, String use) {
+    Limit full = Limit.atLeast(log.get(workload, KAFKA, use), KAFKA_CAP_PERCENT_MIN);
+    if (!limits.contains(full)) {
+      limits.add(full);
+    }
   }
 
   private void compare(

@@ -3,6 +3,7 @@ package io.floe.bench.node;
 import static io.floe.bench.node.ServerReport.FLOE;
 import static io.floe.bench.node.ServerReport.KAFKA;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.floe.adminclient.LoadResult;
 import io.floe.bench.report.Limit;
@@ -62,7 +63,12 @@ final class RentedReportTest {
         .isEqualTo(2.25);
     assertThat(report.ratios).extracting(Ratio::value).containsExactly(1.25, 1.25);
     assertThat(report.ratios).extracting(Ratio::target).containsExactly(0.95, 0.62);
-    assertThat(report.limits).extracting(Limit::isMet).containsExactly(true, false);
+    assertThat(report.limits)
+        .extracting(Limit::subject, Limit::value, Limit::isMet)
+        .containsExactly(
+            tuple(RentedReport.FLOE_JOURNAL, 2_000.0, true),
+            tuple(KAFKA, 72.0, false),
+            tuple(FLOE, 4_000.0, false));
     assertThat(report.doubts()).isEmpty();
   }
 
