@@ -30,8 +30,6 @@ final class DelayLine implements AutoCloseable {
   private static final long TUN_F_USO = 0x20 | 0x40;
   private static final int O_NONBLOCK = 0x800;
   private static final short POLLIN = 1;
-  private static final int PR_SET_TIMERSLACK = 29;
-  private static final int PRIORITY_HIGHEST = -20;
 
   /// The largest packet, with its Ethernet and virtio headers.
   private static final int SLOT_BYTES = (64 << 10) + 64;
@@ -47,9 +45,6 @@ final class DelayLine implements AutoCloseable {
       bind("write", JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_LONG);
   private static final MethodHandle PPOLL =
       bind("ppoll", JAVA_INT, ADDRESS, JAVA_LONG, ADDRESS, ADDRESS);
-  private static final Libc.Function PRCTL = Libc.Function.of("prctl", 1, JAVA_INT, JAVA_LONG);
-  private static final Libc.Function SETPRIORITY =
-      Libc.Function.of("setpriority", -1, JAVA_INT, JAVA_INT, JAVA_INT);
 
   private final int tap;
   private final Thread thread =
@@ -99,23 +94,13 @@ final class DelayLine implements AutoCloseable {
   private void run() {
     try (Arena arena = Arena.ofConfined()) {
       try {
-        wakePromptly(arena);
+        Libc.wakePromptly();
         carry(arena);
       } finally {
         Libc.CLOSE.call(arena, tap);
       }
     } catch (Throwable e) {
       throw new IllegalStateException("the delay line failed", e);
-    }
-  }
-
-  /// Both settings are of this thread alone.
-  private static void wakePromptly(Arena arena) {
-    try {
-      PRCTL.call(arena, PR_SET_TIMERSLACK, 1L);
-      SETPRIORITY.call(arena, 0, 0, PRIORITY_HIGHEST);
-    } catch (IOException notAllowed) {
-      // The line is then late more often, which the measured round trips show.
     }
   }
 

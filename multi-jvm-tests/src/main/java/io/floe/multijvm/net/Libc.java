@@ -25,6 +25,7 @@ final class Libc {
   static final int IFNAMSIZ = 16;
   static final int O_RDWR = 2;
 
+  private static final int SCHED_FIFO = 1;
   private static final int O_RDONLY = 0;
   private static final int CLONE_NEWNET = 0x40000000;
   private static final MemoryLayout CALL_STATE = Linker.Option.captureStateLayout();
@@ -35,8 +36,20 @@ final class Libc {
   static final Function IOCTL = Function.of("ioctl", 2, JAVA_INT, JAVA_LONG, ADDRESS);
   static final Function CLOSE = Function.of("close", -1, JAVA_INT);
   private static final Function SETNS = Function.of("setns", -1, JAVA_INT, JAVA_INT);
+  private static final Function SCHED_SETSCHEDULER =
+      Function.of("sched_setscheduler", -1, JAVA_INT, JAVA_INT, ADDRESS);
 
   private Libc() {}
+
+  /// Gives the calling thread the lowest real-time priority, if that is allowed. It then wakes on
+  /// time also when the cores are busy, so it must sleep nearly always.
+  static void wakePromptly() {
+    try (Arena arena = Arena.ofConfined()) {
+      SCHED_SETSCHEDULER.call(arena, 0, SCHED_FIFO, arena.allocateFrom(JAVA_INT, 1));
+    } catch (IOException notAllowed) {
+      // The thread is then late more often, which the measured round trips show.
+    }
+  }
 
   /// Runs `action` in a network namespace. A socket or device that it opens stays in there.
   static <T> T inNamespace(Path namespace, Callable<T> action) throws IOException {

@@ -54,6 +54,7 @@ public final class RoundTrips implements AutoCloseable {
   }
 
   private void run() {
+    Libc.wakePromptly();
     try {
       for (long number = 0; ; number++) {
         long beganNanos = System.nanoTime();
