@@ -3,7 +3,6 @@ package io.floe.bench.disk;
 import io.floe.model.FileTrees;
 import io.floe.multijvm.net.LoopVolume;
 import io.floe.storage.io.FileSystemKind;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
@@ -20,9 +19,9 @@ public final class ScratchDirectory implements AutoCloseable {
 
   private final Path path;
   private final Optional<String> note;
-  private final Closeable removal;
+  private final Runnable removal;
 
-  private ScratchDirectory(Path path, Optional<String> note, Closeable removal) {
+  private ScratchDirectory(Path path, Optional<String> note, Runnable removal) {
     this.path = path;
     this.note = note;
     this.removal = removal;
@@ -54,7 +53,7 @@ public final class ScratchDirectory implements AutoCloseable {
     String note =
         "file system: ext4 with a journal on an uncapped loop volume, because the temporary directory is on "
             + kind.name();
-    return new ScratchDirectory(volume.directory(), Optional.of(note), volume::close);
+    return new ScratchDirectory(volume.directory(), Optional.of(note), () -> unmount(volume));
   }
 
   /// @param excuse why the directory is not on a loop volume
@@ -90,8 +89,16 @@ public final class ScratchDirectory implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
-    removal.close();
+  public void close() {
+    removal.run();
+  }
+
+  private static void unmount(LoopVolume volume) {
+    try {
+      volume.close();
+    } catch (IOException inUse) {
+      // The results stand. The run's registry tries again at the end, and says what is left.
+    }
   }
 
   private static void remove(Path path, Thread hook) {
