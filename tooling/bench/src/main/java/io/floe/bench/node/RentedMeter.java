@@ -24,7 +24,8 @@ final class RentedMeter {
 
   /// @param counters the sums for all `nodes`
   /// @param roundTrip the median under the step's load
-  record Links(int nodes, CappedLinks.Counters counters, Duration roundTrip) {}
+  /// @param window the time between the two readings, which is longer than the load
+  record Links(int nodes, CappedLinks.Counters counters, Duration roundTrip, Duration window) {}
 
   /// The measured part of a step.
   @FunctionalInterface
@@ -43,8 +44,11 @@ final class RentedMeter {
     CappedLinks links = hardware.links();
     try (RoundTrips trips = links.roundTrips(nodes.get(0), nodes.get(1))) {
       CappedLinks.Counters before = links.counters(nodes);
+      long beganNanos = System.nanoTime();
       Usage usage = measureVolumes(cluster, load);
-      Links used = new Links(nodes.size(), links.counters(nodes).since(before), trips.median());
+      CappedLinks.Counters carried = links.counters(nodes).since(before);
+      Duration window = Duration.ofNanos(System.nanoTime() - beganNanos);
+      Links used = new Links(nodes.size(), carried, trips.median(), window);
       return new Usage(usage.step(), usage.idlePercent(), usage.volumes(), Optional.of(used));
     }
   }

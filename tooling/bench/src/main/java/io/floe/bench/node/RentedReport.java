@@ -59,6 +59,7 @@ final class RentedReport {
     log.add(workload, contender, RATE, (double) result.records() / seconds);
     ServerReport.addCosts(log, workload, contender, usage.step());
     addUse(workload, contender, usage);
+    usage.links().ifPresent(links -> addLinks(workload, contender, links, result.seconds()));
     double bytes = (double) result.bytes();
     LoopVolume.Counters all =
         usage.volumes().stream().reduce(LoopVolume.Counters.ZERO, LoopVolume.Counters::plus);
@@ -81,6 +82,9 @@ final class RentedReport {
     log.add(workload, contender, RATE, result.consumers().step().result().recordsPerSecond());
     log.add(workload, contender, "records/s produced", result.producers().recordsPerSecond());
     addUse(workload, contender, result.consumers());
+    // The links are also busy before and after the consumers.
+    RentedMeter.Links links = result.consumers().links().orElseThrow();
+    addLinks(workload, contender, links, (double) links.window().toNanos() / 1e9);
   }
 
   private void addUse(String workload, String contender, RentedMeter.Usage usage) {
@@ -89,12 +93,10 @@ final class RentedReport {
     double written = busiestPerSecond(usage, LoopVolume.Counters::writtenBytes);
     log.add(
         workload, contender, VOLUME_USE, 100 * written / RentedHardware.VOLUME_BYTES_PER_SECOND);
-    usage.links().ifPresent(links -> addLinks(workload, contender, links, usage));
   }
 
   private void addLinks(
-      String workload, String contender, RentedMeter.Links links, RentedMeter.Usage usage) {
-    double seconds = usage.step().result().seconds();
+      String workload, String contender, RentedMeter.Links links, double seconds) {
     double percentPerByte = 100 / (seconds * links.nodes() * RentedHardware.LINK_BYTES_PER_SECOND);
     var counters = links.counters();
     log.add(workload, contender, LINK_USE_IN, percentPerByte * (double) counters.receivedBytes());
@@ -142,14 +144,17 @@ final class RentedReport {
           requireFull(title, LINK_USE_IN);
         }
         case REPAIR -> compare(title, RATE, FLOE, KAFKA, Direction.AT_LEAST, 0.9);
-        case LATENCY ->
-            compare(
-                title,
-                P99,
-                FLOE,
-                KAFKA,
-                hasDelay ? Direction.AT_MOST : Direction.NONE,
-                hasDelay ? 1 : 0);
+        case LATENCY -> {
+          // A Kafka that is short of CPU time would flatter Floe.
+          limits.add(Limit.atLeast(log.get(title, KAFKA, IDLE), IDLE_PERCENT_MIN));
+          compare(
+              title,
+              P99,
+              FLOE,
+              KAFKA,
+              hasDelay ? Direction.AT_MOST : Direction.NONE,
+              hasDelay ? 1 : 0);
+        }
         default -> {} // BackfillLatency adds its own.
       }
     }

@@ -48,9 +48,15 @@ final class RepairLoad {
             () ->
                 target.measure(
                     () -> {
-                      var _ = produced.completeAsync(() -> producers.produce(LOAD, step, _ -> {}));
-                      return consumers.consume(
-                          PARTITIONS_PER_NODE, LoadedTarget.FETCH_BYTES, step, _ -> {});
+                      var _ =
+                          produced.completeAsync(
+                              () -> producers.produce(LOAD, step.plus(SPARE), _ -> {}));
+                      try {
+                        return consumers.consume(
+                            PARTITIONS_PER_NODE, LoadedTarget.FETCH_BYTES, step, _ -> {});
+                      } finally {
+                        producers.stop();
+                      }
                     }));
     return new Result(usage, produced.join());
   }

@@ -4,6 +4,7 @@ import static io.floe.bench.node.ServerReport.FLOE;
 import static io.floe.bench.node.ServerReport.KAFKA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.assertj.core.api.Assertions.within;
 
 import io.floe.adminclient.LoadResult;
 import io.floe.bench.report.Limit;
@@ -43,7 +44,8 @@ final class RentedReportTest {
         step(1, compilingSeconds),
         50,
         List.of(Counters.ZERO),
-        Optional.of(new RentedMeter.Links(3, counters, Duration.ofMillis(1))));
+        Optional.of(
+            new RentedMeter.Links(3, counters, Duration.ofMillis(1), Duration.ofSeconds(5))));
   }
 
   private double figure(String workload, String contender, String quantity) {
@@ -84,6 +86,14 @@ final class RentedReportTest {
   }
 
   @Test
+  void linksOfARepairAreBusyForLongerThanItsConsumers() {
+    RentedMeter.Usage consumers = linked(0, 150 * MB);
+    report.add("repair", FLOE, new RepairLoad.Result(consumers, consumers.step().result()));
+
+    assertThat(figure("repair", FLOE, RentedReport.LINK_USE_IN)).isCloseTo(100, within(0.01));
+  }
+
+  @Test
   void latencyHasATargetOnlyWithTheDelay() {
     report.add("latency", FLOE, linked(0, MB));
     report.add("latency", KAFKA, linked(0, MB));
@@ -93,6 +103,9 @@ final class RentedReportTest {
     assertThat(report.ratios)
         .extracting(Ratio::direction)
         .containsExactly(Ratio.Direction.NONE, Ratio.Direction.AT_MOST);
+    assertThat(report.limits)
+        .extracting(Limit::subject, Limit::quantity)
+        .containsOnly(tuple(KAFKA, RentedReport.IDLE));
   }
 
   @Test
