@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Ownership: close it after the servers. Thread-safety: none.
 final class RentedHardware implements AutoCloseable {
   static final long VOLUME_BYTES_PER_SECOND = 125_000_000;
-  static final long LINK_BYTES_PER_SECOND = 10_000_000;
+  static final long LINK_BYTES_PER_SECOND = 5_000_000;
 
   private static final long DIRTY_BYTES_MAX = 256L << 20;
 

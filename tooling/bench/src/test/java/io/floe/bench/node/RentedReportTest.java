@@ -87,7 +87,7 @@ final class RentedReportTest {
 
   @Test
   void linksOfARepairAreBusyForLongerThanItsConsumers() {
-    RentedMeter.Usage consumers = linked(0, 150 * MB);
+    RentedMeter.Usage consumers = linked(0, 75 * MB);
     report.add("repair", FLOE, new RepairLoad.Result(consumers, consumers.step().result()));
 
     assertThat(figure("repair", FLOE, RentedReport.LINK_USE_IN)).isCloseTo(100, within(0.01));
