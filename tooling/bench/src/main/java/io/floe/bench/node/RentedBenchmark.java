@@ -248,14 +248,14 @@ final class RentedBenchmark implements AutoCloseable {
                 context
                     .progress()
                     .step("round %d: %s, %s".formatted(round + 1, load.title(), name));
-                runStep(load, contender);
+                runStep(load, contender, round);
                 contender.target().deleteAllTopics();
               }
               return others.percentSinceBegin();
             });
   }
 
-  private void runStep(ServerWorkload load, Contender contender)
+  private void runStep(ServerWorkload load, Contender contender, int round)
       throws IOException, InterruptedException {
     LoadedTarget target = contender.target();
     String title = load.title();
@@ -274,16 +274,17 @@ final class RentedBenchmark implements AutoCloseable {
         long rate = load.load.recordsPerSecond();
         String deleted = hardware.uncapped(target::fillForDeletion);
         var _ = target.produce(load, rate, step.dividedBy(2));
-        measure(
-            title,
-            target.name() + ServerReport.UNDISTURBED,
-            contender,
-            () -> target.produce(load, rate, paced));
-        measure(
-            title,
-            target.name(),
-            contender,
-            () -> target.produceDuringDeletion(load, deleted, paced));
+        // The first of the two is the colder one.
+        for (boolean isDeleting : ServerBenchmark.inTurn(List.of(true, false), round)) {
+          measure(
+              title,
+              target.name() + (isDeleting ? "" : ServerReport.UNDISTURBED),
+              contender,
+              () ->
+                  isDeleting
+                      ? target.produceDuringDeletion(load, deleted, paced)
+                      : target.produce(load, rate, paced));
+        }
       }
       default -> {
         long bytes = Math.min(LEAD_IN_BYTES, fullBytesPerSecond() * step.toSeconds() * 3 / 8);
