@@ -144,7 +144,7 @@ public final class StartCommand implements Callable<Integer> {
     Config store = settings.config().getConfig("floe.store");
     List<Path> directories = new ArrayList<>(List.of(settings.dataDir()));
     store.getStringList("dirs").forEach(name -> directories.add(Path.of(name)));
-    if (store.hasPath("journal-dir") && !store.getString("journal-dir").isBlank()) {
+    if (!store.getString("journal-dir").isBlank()) {
       directories.add(Path.of(store.getString("journal-dir")));
     }
     return directories;
