@@ -197,6 +197,12 @@ final class AeronTransport implements Transport {
   }
 
   @Override
+  public long inTransitNanos(NodeId node) {
+    Peer peer = peers.get(node);
+    return peer == null ? 0 : peer.inTransitNanos();
+  }
+
+  @Override
   public TransportStatistics statistics() {
     Map<NodeId, TransportStatistics.Peer> ofPeers = new HashMap<>();
     peers.forEach((node, peer) -> ofPeers.put(node, peer.statistics()));

@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 /// Units: nanoseconds of a monotonic clock. Thread-safety: [#onNak] the driver's thread; the rest
 /// any thread.
 final class Gaps {
-  /// A longer time between two NAKs is a pause of one end, and counts only this much.
+  /// A longer time between two NAKs is a pause of one end or a full link, and counts only this
+  /// much.
   static final long STEP_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
   /// A gap without a NAK for this long has been filled.
@@ -33,7 +34,7 @@ final class Gaps {
     }
   }
 
-  /// Returns the age of the gap.
+  /// A NAK that is answered with the start of its gap. Returns the age of the gap.
   synchronized long onNak(int publication, int term, int termOffset, long nowNanos) {
     Gap gap = slot(publication);
     boolean isSame =

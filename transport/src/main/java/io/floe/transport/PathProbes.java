@@ -88,6 +88,12 @@ final class PathProbes {
     socket.accept(packet.clear().limit(sizeBytes));
   }
 
+  /// Sends a marker of [SendWindow], which is negative. A probe's echo never is.
+  void sendMarker(long marker) {
+    probe.echoTimestampNs(marker).frameLength(RttMeasurementFlyweight.HEADER_LENGTH);
+    socket.accept(packet.clear().limit(RttMeasurementFlyweight.HEADER_LENGTH));
+  }
+
   void onAnswer(RttMeasurementFlyweight answer, long nowNanos) {
     long echo = answer.echoTimestampNs();
     mtu.answered((int) (echo >> 1), (echo & 1) == 1, nowNanos);

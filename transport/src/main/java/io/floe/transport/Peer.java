@@ -161,13 +161,22 @@ final class Peer {
     return hasHeard ? Math.max(0, System.nanoTime() - heardNanos) : Long.MAX_VALUE;
   }
 
+  long inTransitNanos() {
+    return publications.inTransitNanos(System.nanoTime());
+  }
+
   TransportStatistics.Peer statistics() {
     Map<StreamKind, TransportStatistics.Stream> streams = new EnumMap<>(StreamKind.class);
     for (StreamKind stream : StreamKind.values()) {
       streams.put(stream, send[stream.lane].statistics(received[stream.lane]));
     }
     return new TransportStatistics.Peer(
-        sessionNumber, sessions.get(), roundTripNanos, Map.copyOf(streams), publications.mtu());
+        sessionNumber,
+        sessions.get(),
+        roundTripNanos,
+        Map.copyOf(streams),
+        publications.mtu(),
+        publications.congestion());
   }
 
   // The transport's thread.
@@ -264,6 +273,7 @@ final class Peer {
       }
     }
     publications.followPath(plane);
+    publications.followDelivery(plane, now);
     for (int lane = Lane.CONTROL + 1; lane < Lane.COUNT; lane++) {
       replaceIfStalled(plane, lane, now);
     }

@@ -44,6 +44,7 @@ final class Publications {
   /// Handshakes of the peer since each lane was last connected or got its publication.
   private final int[] unanswered = new int[Lane.COUNT];
 
+  private final Delivery delivery = new Delivery(System.nanoTime());
   private @Nullable InetSocketAddress destination;
   private @Nullable String problem;
   private volatile @Nullable SendEndpoint endpoint;
@@ -107,6 +108,26 @@ final class Publications {
   TransportStatistics.@Nullable Mtu mtu() {
     SendEndpoint socket = endpoint;
     return socket == null ? null : socket.path().settled();
+  }
+
+  /// Null while there is no socket to the peer. Any thread.
+  TransportStatistics.@Nullable Congestion congestion() {
+    SendEndpoint socket = endpoint;
+    return socket == null ? null : socket.congestion();
+  }
+
+  /// Notes how far `DATA` has left this node.
+  void followDelivery(MediaPlane plane, long nowNanos) {
+    ExclusivePublication log = lanes[StreamKind.DATA.lane].publication();
+    PublicationFlow flow = log == null ? null : plane.endpoints().flow(log.registrationId());
+    if (log != null && flow != null) {
+      delivery.follow(log.registrationId(), log.position(), flow.passedPosition(), nowNanos);
+    }
+  }
+
+  /// See [Transport#inTransitNanos]. Any thread.
+  long inTransitNanos(long nowNanos) {
+    return Math.max(0, nowNanos - delivery.deliveredNanos());
   }
 
   /// Returns null unless the lane has a gap that will not be filled.

@@ -17,7 +17,7 @@ import org.agrona.concurrent.status.AtomicCounter;
 import org.jspecify.annotations.Nullable;
 
 /// The driver's socket to one peer. The driver hands it blocks of up to 64 KiB, which [BlockSender]
-/// cuts into datagrams of the size that [PathProbes] has found.
+/// cuts into datagrams of the size that [PathProbes] has found. [SendWindow] decides when.
 ///
 /// Thread-safety: the driver's thread, except where stated.
 final class SendEndpoint extends SendChannelEndpoint {
@@ -27,11 +27,15 @@ final class SendEndpoint extends SendChannelEndpoint {
   private final UdpEndpoints owner;
   private final PathProbes path;
   private final Gaps gaps = new Gaps(System.nanoTime());
+  private final SendWindow window;
   private final NanoClock clock;
   private final Blocks blocks = new Blocks();
   private final TailProbes[] probes = new TailProbes[Lane.COUNT];
   private WakeableIdle.Readiness readiness = new WakeableIdle.Readiness();
   private volatile @Nullable BlockSender sender;
+  private boolean isRepeating;
+  private volatile int windowBytes;
+  private volatile long waitedNanos;
 
   SendEndpoint(
       UdpChannel channel, AtomicCounter status, MediaDriver.Context context, UdpEndpoints owner) {
@@ -43,6 +47,8 @@ final class SendEndpoint extends SendChannelEndpoint {
     int configuredBytes =
         peer.getAddress().isLoopbackAddress() ? settings.loopbackMtuBytes() : settings.mtuBytes();
     path = new PathProbes(peer, configuredBytes, super::send, System.nanoTime());
+    window = new SendWindow(configuredBytes, System.nanoTime());
+    windowBytes = window.bytes();
     for (int lane = 0; lane < Lane.COUNT; lane++) {
       probes[lane] = new TailProbes(lane);
     }
@@ -84,6 +90,16 @@ final class SendEndpoint extends SendChannelEndpoint {
     return gaps;
   }
 
+  /// Any thread.
+  TransportStatistics.Congestion congestion() {
+    return new TransportStatistics.Congestion(windowBytes, waitedNanos);
+  }
+
+  /// See [SendWindow#blockBytes].
+  int blockBytes() {
+    return window.blockBytes();
+  }
+
   @Override
   public int send(ByteBuffer buffer) {
     int length = buffer.remaining();
@@ -97,14 +113,36 @@ final class SendEndpoint extends SendChannelEndpoint {
     }
     int lane = laneOf(block);
     long nowNanos = clock.nanoTime();
+    if (!isRepeating && !window.admits(lane, nowNanos)) {
+      sendDueMarker();
+      return 0;
+    }
     open.datagramBytesMax(path.bytes());
     if (!open.send(lane, block, nowNanos)) {
       return 0;
     }
+    int publication = Datagrams.field(block, DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET);
+    int termOffset = Datagrams.field(block, DataHeaderFlyweight.TERM_OFFSET_FIELD_OFFSET);
+    if (isRepeating) {
+      window.onRepeated(publication, termOffset, length);
+    } else {
+      int term = Datagrams.field(block, DataHeaderFlyweight.TERM_ID_FIELD_OFFSET);
+      window.onSent(lane, publication, term, termOffset, length);
+    }
+    sendDueMarker();
     if (lane != Lane.CONTROL) {
       probes[lane].onSent(block, nowNanos);
     }
     return length;
+  }
+
+  private void sendDueMarker() {
+    long marker = window.pollMarker(clock.nanoTime());
+    if (marker != SendWindow.NO_MARKER) {
+      path.sendMarker(marker);
+      windowBytes = window.bytes();
+      waitedNanos = window.waitedNanos();
+    }
   }
 
   private static int laneOf(UnsafeBuffer packet) {
@@ -134,13 +172,42 @@ final class SendEndpoint extends SendChannelEndpoint {
       int routeBytes = Datagrams.routeBytes(blocks.socket, udpChannel().remoteData());
       path.onStatus(status.sessionId(), routeBytes, nowNanos);
       path.sendDue(nowNanos);
+      window.wallOffsetNanos(TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - nowNanos);
     }
   }
 
   @Override
   public void onNakMessage(
       NakFlyweight nak, UnsafeBuffer buffer, int length, InetSocketAddress source) {
-    super.onNakMessage(nak, buffer, length, source);
+
+    Retransmissions.Range range =
+        window.onNak(
+            Lane.of(nak.streamId()),
+            nak.sessionId(),
+            nak.termId(),
+            nak.termOffset(),
+            nak.length(),
+            clock.nanoTime());
+    if (range == null) {
+      // The driver counts an empty NAK, and sends nothing.
+      nak.length(0);
+    } else {
+      if (range.termOffset() == nak.termOffset()) {
+        ageGap(nak);
+      }
+      nak.termOffset(range.termOffset()).length(range.length());
+    }
+    isRepeating = true;
+    try {
+      super.onNakMessage(nak, buffer, length, source);
+    } finally {
+      isRepeating = false;
+    }
+    sendDueMarker();
+  }
+
+  /// A gap ages only with its retransmissions. On a full link, each can take a second.
+  private void ageGap(NakFlyweight nak) {
     long nowNanos = System.nanoTime();
     if (gaps.onNak(nak.sessionId(), nak.termId(), nak.termOffset(), nowNanos) >= DOUBT_NANOS) {
       path.doubt(nowNanos);
@@ -150,10 +217,14 @@ final class SendEndpoint extends SendChannelEndpoint {
   @Override
   public void onRttMeasurement(
       RttMeasurementFlyweight message, UnsafeBuffer buffer, int length, InetSocketAddress source) {
-    if (message.flags() == 0) {
-      path.onAnswer(message, System.nanoTime());
-    } else {
+    if (message.flags() != 0) {
       super.onRttMeasurement(message, buffer, length, source);
+    } else if (message.echoTimestampNs() < 0) {
+      window.onAnswer(message.echoTimestampNs(), clock.nanoTime());
+      sendDueMarker();
+    } else {
+      path.onAnswer(message, System.nanoTime());
+      window.datagramBytes(path.settled().bytes());
     }
   }
 

@@ -74,6 +74,12 @@ public interface Transport extends AutoCloseable {
   /// session is lost.
   long silentNanos(NodeId peer);
 
+  /// An age beyond which every message of `DATA` has left this node and is not known to need a
+  /// retransmission. Younger ones may still wait here, so a message of `ACKS` would overtake them.
+  /// It is a few milliseconds unless the link or the peer is slow, and 0 for a node that is no
+  /// peer.
+  long inTransitNanos(NodeId peer);
+
   /// A snapshot; the counters of one peer may be a moment apart.
   TransportStatistics statistics();
 

@@ -54,12 +54,20 @@ public record TransportStatistics(
   ///   included; -1: none yet. Changes
   /// @param streams all three
   /// @param mtu null while nothing is sent to the peer. Changes
+  /// @param congestion null while nothing is sent to the peer
   public record Peer(
       long sessionNumber,
       long sessions,
       long roundTripNanos,
       Map<StreamKind, Stream> streams,
-      @Nullable Mtu mtu) {}
+      @Nullable Mtu mtu,
+      @Nullable Congestion congestion) {}
+
+  /// The congestion control of the path to a peer. It begins anew with a new address or process.
+  ///
+  /// @param windowBytes what may be in the network. Changes
+  /// @param waitedNanos how long data has waited for that window
+  public record Congestion(int windowBytes, long waitedNanos) {}
 
   /// The largest UDP payload on the path to a peer.
   ///

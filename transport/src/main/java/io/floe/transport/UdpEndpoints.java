@@ -1,6 +1,9 @@
 package io.floe.transport;
 
+import io.aeron.driver.FlowControl;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.UnicastFlowControl;
+import io.aeron.driver.media.UdpChannel;
 import io.aeron.driver.media.UdpChannelTransport;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
@@ -8,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.IdleStrategy;
 import org.jspecify.annotations.Nullable;
 
@@ -20,12 +24,18 @@ final class UdpEndpoints implements IdleStrategy {
 
   static final String SWITCHED_OFF = "floe.replication.udp-offload is off";
 
+  /// A new gap is reported at once. Aeron would repeat that every 0.1 ms, which fills a slow link.
+  private static final long NAK_DELAY_NANOS = TimeUnit.MICROSECONDS.toNanos(1);
+
+  private static final long NAK_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
   private final TransportSettings settings;
   private final WakeableIdle idle;
   private final UdpCounters counters;
   private final Runnable onData;
   private final List<SendEndpoint> senders = new CopyOnWriteArrayList<>();
   private final Map<InetSocketAddress, SendEndpoint> byPeer = new ConcurrentHashMap<>();
+  private final Map<Long, PublicationFlow> flows = new ConcurrentHashMap<>();
   private volatile @Nullable String receiveRefusal;
   private long probedNanos = System.nanoTime();
 
@@ -44,11 +54,34 @@ final class UdpEndpoints implements IdleStrategy {
         .sharedIdleStrategy(this)
         // Polling a socket that is not readable costs no system call.
         .sendToStatusMessagePollRatio(1)
+        .unicastFlowControlSupplier(this::newFlow)
+        .nakUnicastDelayNs(NAK_DELAY_NANOS)
+        .nakUnicastRetryDelayRatio(NAK_RETRY_NANOS / NAK_DELAY_NANOS)
+        // SendWindow knows whether a retransmission is still on its way.
+        .retransmitUnicastLingerNs(0)
         .sendChannelEndpointSupplier(
             (channel, status, context) -> new SendEndpoint(channel, status, context, this))
         .receiveChannelEndpointSupplier(
             (channel, dispatcher, status, context) ->
                 new ReceiveEndpoint(channel, dispatcher, status, context, this));
+  }
+
+  private FlowControl newFlow(UdpChannel channel, int streamId, long registration) {
+    if (!SendWindow.isLimited(Lane.of(streamId))) {
+      return new UnicastFlowControl();
+    }
+    PublicationFlow flow = new PublicationFlow(this, channel.remoteData(), registration);
+    flows.put(registration, flow);
+    return flow;
+  }
+
+  /// Null unless it is an open publication of `DATA` or `BULK`. Any thread.
+  @Nullable PublicationFlow flow(long registration) {
+    return flows.get(registration);
+  }
+
+  void removeFlow(long registration) {
+    flows.remove(registration);
   }
 
   /// Why datagrams to some peer are sent one by one; null if they are not. Any thread.

@@ -28,6 +28,11 @@ public record TransportMetrics(Supplier<TransportStatistics> transport) implemen
     if (isConnected && peer.roundTripNanos() >= 0) {
       sink.value(Metric.PEER_RTT_SECONDS, peer.roundTripNanos() / 1e9, node);
     }
+    TransportStatistics.Congestion congestion = peer.congestion();
+    if (congestion != null) {
+      sink.value(Metric.PEER_CONGESTION_WINDOW_BYTES, congestion.windowBytes(), node);
+      sink.value(Metric.PEER_CONGESTION_WAIT_SECONDS_TOTAL, congestion.waitedNanos() / 1e9, node);
+    }
     peer.streams()
         .forEach(
             (lane, stream) ->

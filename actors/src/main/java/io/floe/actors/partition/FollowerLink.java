@@ -58,6 +58,9 @@ final class FollowerLink implements FollowerEffects {
 
   private boolean mustReadAgain;
 
+  /// When the transport last took a frame.
+  private long offeredNanos = System.nanoTime();
+
   /// Of the latest leadership check, or 0 once the follower has answered it.
   private long unansweredNonce;
 
@@ -182,7 +185,9 @@ final class FollowerLink implements FollowerEffects {
   /// it came first the sender would wait for it for ever.
   private void offered(Consumer<FollowerEvent> sender, FollowerEvent event) {
     sender.accept(event);
-    if (event instanceof FollowerEvent.NotSent) {
+    if (event instanceof FollowerEvent.Sent) {
+      offeredNanos = System.nanoTime();
+    } else if (event instanceof FollowerEvent.NotSent) {
       plane.whenWritable(
           node(),
           StreamKind.DATA,
@@ -257,6 +262,11 @@ final class FollowerLink implements FollowerEffects {
 
   @Override
   public void askStatus() {
+    // The request overtakes frames that a full link delays, and the sender would take them for
+    // lost.
+    if (sender.isReplicating() && System.nanoTime() - offeredNanos < plane.inTransitNanos(node())) {
+      return;
+    }
     plane.send(node(), new ReplicationMessage.AskStatus(record.id(), record.epoch()));
   }
 

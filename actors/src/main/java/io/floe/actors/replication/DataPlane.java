@@ -239,6 +239,11 @@ public final class DataPlane implements AutoCloseable {
     return nodes;
   }
 
+  /// See [Transport#inTransitNanos].
+  public long inTransitNanos(NodeId node) {
+    return transport().inTransitNanos(node);
+  }
+
   /// Longest message to a node, header included.
   public int messageBytesMax(NodeId node) {
     return transport().messageBytesMax(node);

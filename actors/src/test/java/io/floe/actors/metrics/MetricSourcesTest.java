@@ -131,6 +131,18 @@ class MetricSourcesTest {
   }
 
   @Test
+  void reportsTheCongestionOfAPeer() {
+    var congestion = new TransportStatistics.Congestion(4096, 1_500_000_000);
+    var peers =
+        Map.of(new NodeId(2), new TransportStatistics.Peer(1, 1, 0, Map.of(), null, congestion));
+    var network = new TransportStatistics.Network(0, 0, null, null, true, 1, 1);
+    var statistics = new TransportStatistics(peers, 0, 0, 0, 0, 0, 0, 0, network, 0);
+    assertThat(values(new TransportMetrics(() -> statistics)))
+        .containsEntry("PEER_CONGESTION_WINDOW_BYTES[2]", 4096.0)
+        .containsEntry("PEER_CONGESTION_WAIT_SECONDS_TOTAL[2]", 1.5);
+  }
+
+  @Test
   void bytesToOtherRacksStayCountedWhenAPeerIsRemovedOrAddedAgain() {
     MetadataState state = after(MetadataState.EMPTY, new MetadataCommand.FoundCluster("c"));
     String[] racks = {"a", "a", null, "b"};
@@ -165,7 +177,7 @@ class MetricSourcesTest {
 
   private static TransportStatistics.Peer peerThatGot(long bytes) {
     var stream = new TransportStatistics.Stream(1, bytes, 0, 0, 0, 0, 0, 0);
-    return new TransportStatistics.Peer(1, 1, 0, Map.of(StreamKind.DATA, stream), null);
+    return new TransportStatistics.Peer(1, 1, 0, Map.of(StreamKind.DATA, stream), null, null);
   }
 
   private static MetadataState after(MetadataState state, MetadataCommand command) {

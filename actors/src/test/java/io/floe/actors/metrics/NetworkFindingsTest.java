@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class NetworkFindingsTest {
   private static final Map<NodeId, Peer> ONE_PEER =
-      Map.of(new NodeId(2), new Peer(1, 1, 1, Map.of(), new Mtu(1_408, 1_408)));
+      Map.of(new NodeId(2), new Peer(1, 1, 1, Map.of(), new Mtu(1_408, 1_408), null));
 
   private static List<Finding> findings(Map<NodeId, Peer> peers, Network network) {
     return new NetworkFindings(
@@ -38,10 +38,10 @@ class NetworkFindingsTest {
   void namesThePeersWhosePathsCarryLessThanTheConfiguredMtu() {
     Map<NodeId, Peer> peers =
         Map.of(
-            new NodeId(2), new Peer(1, 1, 1, Map.of(), new Mtu(1_472, 8_192)),
-            new NodeId(3), new Peer(1, 1, 1, Map.of(), new Mtu(8_192, 8_192)),
-            new NodeId(4), new Peer(1, 1, 1, Map.of(), new Mtu(1_376, 8_192)),
-            new NodeId(5), new Peer(0, 0, -1, Map.of(), null));
+            new NodeId(2), new Peer(1, 1, 1, Map.of(), new Mtu(1_472, 8_192), null),
+            new NodeId(3), new Peer(1, 1, 1, Map.of(), new Mtu(8_192, 8_192), null),
+            new NodeId(4), new Peer(1, 1, 1, Map.of(), new Mtu(1_376, 8_192), null),
+            new NodeId(5), new Peer(0, 0, -1, Map.of(), null, null));
 
     assertThat(findings(peers, new Network(0, 0, null, null, true, 1, 1)))
         .extracting(finding -> finding.kind() + ": " + finding.what())

@@ -18,6 +18,7 @@ import io.floe.model.metadata.SegmentState;
 import io.floe.storage.OpenSegment;
 import io.floe.storage.SegmentReads;
 import io.floe.storage.StoreException;
+import io.floe.testsupport.Waits;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -88,6 +89,50 @@ class FollowerLinkTest {
       for (long nonce : new long[] {1, 1, 2}) {
         assertThat(peer.next(ReplicationMessage.LeadershipCheck.class).nonce()).isEqualTo(nonce);
       }
+    }
+  }
+
+  @Test
+  void asksForNoStatusWhileTheTransportStillHoldsAFrame(@TempDir Path dir) throws Exception {
+    long resendNanos = FollowerSettings.DEFAULT.resendNanos();
+    try (ScriptedPeer peer = new ScriptedPeer(dir)) {
+      DataPlane plane = peer.testedPlane();
+      peer.watch(SEGMENT);
+      FollowerLink link =
+          link(
+              plane,
+              fake(OpenSegment.class, (_, _) -> 0L),
+              fake(SegmentReads.class, (_, _) -> null));
+      link.step(new FollowerEvent.SessionOpened());
+      var _ = peer.next(ReplicationMessage.AskStatus.class);
+      link.step(
+          new FollowerEvent.StatusTold(
+              new ReplicationMessage.Status(
+                  SEGMENT, OTHER.replica().incarnation(), 1, 0, 0, 0, true)));
+      long beforeNanos = System.nanoTime();
+      Waits.await()
+          .until(
+              () ->
+                  System.nanoTime() - plane.inTransitNanos(OTHER.id())
+                      > beforeNanos + resendNanos / 100);
+
+      Runnable release = peer.blockData();
+      link.receive(
+          new SegmentWriterCommand.FrameOffered(OTHER.id(), new FollowerEvent.Sent(0, 10, 1_000)));
+      link.step(new FollowerEvent.Tick(resendNanos));
+      link.checkLeadership(1);
+      release.run();
+      assertThat(peer.next(ReplicationMessage.OfSegment.class))
+          .isInstanceOf(ReplicationMessage.LeadershipCheck.class);
+
+      long offeredNanos = System.nanoTime();
+      Waits.await()
+          .until(
+              () ->
+                  System.nanoTime() - plane.inTransitNanos(OTHER.id())
+                      > offeredNanos + resendNanos / 100);
+      link.step(new FollowerEvent.Tick(2 * resendNanos));
+      assertThat(peer.next(ReplicationMessage.AskStatus.class).segment()).isEqualTo(SEGMENT);
     }
   }
 

@@ -81,6 +81,35 @@ public final class ScriptedPeer implements AutoCloseable {
     peer.registerWriter(segment, inbox);
   }
 
+  /// Fills the tested node's `DATA` lane. This end reads nothing until the returned task runs.
+  public Runnable blockData() throws Exception {
+    SegmentId other = new SegmentId(Long.MAX_VALUE);
+    CompletableFuture<Boolean> blocked = new CompletableFuture<>();
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    peer.registerReplica(
+        other,
+        fake(
+            ReplicaInbox.class,
+            (_, _) -> {
+              blocked.complete(true);
+              return released.completeOnTimeout(true, TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+            }));
+    var message =
+        new ReplicationMessage.HighWatermarks(
+            List.of(new ReplicationMessage.HighWatermark(other, 1)));
+    tested.send(OTHER.id(), message);
+    blocked.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    // More than the receive window.
+    var append = new ReplicationMessage.Append(other, 0, 0, 1, 0, 0, 0);
+    ByteBuffer bytes = ByteBuffer.allocate(256 << 10);
+    for (int i = 0; i < 10; i++) {
+      Waits.await()
+          .pollDelay(Duration.ZERO)
+          .until(() -> tested.offer(OTHER.id(), StreamKind.DATA, append, bytes) == Offer.SENT);
+    }
+    return () -> released.complete(true);
+  }
+
   /// Everything travels on one lane, so the tested node receives it in the order of the calls.
   void send(ReplicationMessage message, ByteBuffer... bytes) {
     Offer offer;

@@ -172,6 +172,10 @@ public enum Metric {
   CLOCK_OFFSET_SECONDS(
       Type.GAUGE, "How far this node's clock is ahead of the cluster's time; negative if behind."),
   PEER_SENT_BYTES_TOTAL(Type.COUNTER, "Bytes of the messages sent to the peer.", "peer", "lane"),
+  PEER_CONGESTION_WINDOW_BYTES(
+      Type.GAUGE, "Bytes that may be in the network on the way to the peer.", "peer"),
+  PEER_CONGESTION_WAIT_SECONDS_TOTAL(
+      Type.COUNTER, "Time for which data to the peer waited for the congestion window.", "peer"),
   CROSS_RACK_SENT_BYTES_TOTAL(
       Type.COUNTER, "Bytes sent to nodes and Kafka consumers in other racks.", "traffic"),
   TRANSPORT_RETRANSMITS_TOTAL(Type.COUNTER, "Retransmissions after packet loss."),

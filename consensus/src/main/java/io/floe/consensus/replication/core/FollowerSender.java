@@ -116,6 +116,12 @@ public final class FollowerSender {
     return isSessionOpen && !isFenced && (!isStatusKnown || !isReady || ackedEnd < nextOffset);
   }
 
+  /// Whether the follower accepts frames as far as is known, so that a status request would only
+  /// look for lost ones.
+  public boolean isReplicating() {
+    return isStatusKnown && isReady;
+  }
+
   /// Handles one event and emits its effects.
   public void step(FollowerEvent event, FollowerEffects effects) {
     if (isStepping) {
