@@ -40,6 +40,9 @@ final class CongestionWindow {
   /// The shortest round trip of this time shows a standing queue. Single ones also show scheduling.
   private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
+  /// A queue in this many intervals in a row keeps a path congested. A busy host's comes and goes.
+  private static final int LASTING_INTERVALS = 8;
+
   private static final long UNKNOWN = Long.MAX_VALUE;
 
   private int datagramBytes;
@@ -59,6 +62,7 @@ final class CongestionWindow {
   /// short.
   private boolean isFilling;
 
+  private int queuedIntervals;
   private long intervalStartNanos;
   private long intervalRoundTripNanos = UNKNOWN;
   private long emptyRoundTripNanos = UNKNOWN;
@@ -167,9 +171,13 @@ final class CongestionWindow {
     double targetNanos = 2.0 * emptyRoundTripNanos + (isCongested ? QUEUE_NANOS : DEEP_QUEUE_NANOS);
     double ratio = Math.clamp(targetNanos / intervalRoundTripNanos, 0.5, 2);
     double fitting = bytes() * ratio + QUEUE_BYTES;
+    queuedIntervals = ratio < 1 ? Math.min(queuedIntervals + 1, LASTING_INTERVALS) : 0;
+    if (isCongested && queuedIntervals == LASTING_INTERVALS) {
+      congestedUntilNanos = nowNanos + CONGESTED_NANOS;
+    }
     if (ratio < 1) {
       delayBytes = fitting;
-      congestedUntilNanos = isCongested ? nowNanos + CONGESTED_NANOS : congestedUntilNanos;
+
     } else if (!isFilling) {
       delayBytes = Math.max(delayBytes, fitting);
       isFilling = true;

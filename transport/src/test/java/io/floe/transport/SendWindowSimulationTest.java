@@ -131,6 +131,19 @@ class SendWindowSimulationTest {
     assertThat(shares[1]).isGreaterThan(0.95 * shares[0]);
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, 1", "50, 20"})
+  void recoversFromHeavyLoss(int roundTripMillis, int seconds) {
+    LinkModel link = new LinkModel(100, 1 << 20, roundTripMillis * MILLI);
+    ModelledPeer peer = new ModelledPeer(link, DATA);
+    link.lossRate = 0.2;
+    link.run(5 * SECOND);
+    assertThat(share(link, SECOND, peer::deliveredBytes)).isLessThan(0.5);
+    link.lossRate = 0;
+    link.run(seconds * SECOND);
+    assertThat(share(link, 2 * SECOND, peer::deliveredBytes)).isGreaterThan(0.85);
+  }
+
   @Test
   void recoversFromAnOutageThatLosesAllMarkers() {
     LinkModel link = new LinkModel(1000, 4 << 20, MILLI);

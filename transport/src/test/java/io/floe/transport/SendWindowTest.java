@@ -134,6 +134,20 @@ class SendWindowTest {
   }
 
   @Test
+  void aBusyHostDoesNotKeepAPathCongested() {
+    fill();
+    var _ = nak(0, 3 * DATAGRAM);
+    assertThat(window.blockBytes()).isLessThan(window.bytes() / 8);
+    for (int round = 0; nowNanos < 2 * CongestionWindow.CONGESTED_NANOS; round++) {
+      fill();
+      answerAfter(round % 8 == 0 ? MILLI / 10 : 30 * MILLI);
+      nowNanos += round % 8 == 7 ? 30 * MILLI : 0;
+      sent %= 1 << 30;
+    }
+    assertThat(window.blockBytes()).isEqualTo(Math.min(window.bytes() / 4, 512 << 10));
+  }
+
+  @Test
   void ignoresAnswersAndNaksForBytesThatWereNeverSent() {
     fill();
     window.onAnswer(marker + (1 << 20), nowNanos);
