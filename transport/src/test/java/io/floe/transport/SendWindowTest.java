@@ -159,6 +159,18 @@ class SendWindowTest {
   }
 
   @Test
+  void replacesLostMarkersWhileDataWaitsAndBacksOff() {
+    fill();
+    int markers = 0;
+    for (int millis = 0; millis < 1_000; millis++) {
+      nowNanos += MILLI;
+      assertThat(window.admits(DATA, nowNanos)).isFalse();
+      markers += window.pollMarker(nowNanos) == SendWindow.NO_MARKER ? 0 : 1;
+    }
+    assertThat(markers).isBetween(10, 20);
+  }
+
+  @Test
   void countsTheTimeForWhichDataWaits() {
     fill();
     nowNanos += 5 * MILLI;
