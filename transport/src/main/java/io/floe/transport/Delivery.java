@@ -20,7 +20,8 @@ final class Delivery {
     return deliveredNanos;
   }
 
-  void follow(long current, long endPosition, long passedPosition, long nowNanos) {
+  /// @param loggedNanos all that was accepted before it lies below `endPosition`
+  void follow(long current, long endPosition, long passedPosition, long loggedNanos) {
     if (current == publication) {
       if (passedPosition < notedPosition) {
         return;
@@ -30,6 +31,6 @@ final class Delivery {
     // A position of another publication says nothing about the noted one.
     publication = current;
     notedPosition = endPosition;
-    notedNanos = nowNanos;
+    notedNanos = loggedNanos;
   }
 }

@@ -118,10 +118,12 @@ final class Publications {
 
   /// Notes how far `DATA` has left this node.
   void followDelivery(MediaPlane plane, long nowNanos) {
-    ExclusivePublication log = lanes[StreamKind.DATA.lane].publication();
+    SendLane lane = lanes[StreamKind.DATA.lane];
+    long loggedNanos = lane.loggedNanos(nowNanos);
+    ExclusivePublication log = lane.publication();
     PublicationFlow flow = log == null ? null : plane.endpoints().flow(log.registrationId());
     if (log != null && flow != null) {
-      delivery.follow(log.registrationId(), log.position(), flow.passedPosition(), nowNanos);
+      delivery.follow(log.registrationId(), log.position(), flow.passedPosition(), loggedNanos);
     }
   }
 

@@ -44,6 +44,8 @@ final class SendLane {
   /// A long message of which pieces are still to go.
   private volatile byte @Nullable [] pieces;
 
+  private volatile long piecesOfferedNanos;
+
   /// Where the lane continues after the message in hand.
   private volatile @Nullable FragmentWriter successor;
 
@@ -117,6 +119,7 @@ final class SendLane {
     for (ByteBuffer part : parts) {
       out.put(part.duplicate());
     }
+    piecesOfferedNanos = System.nanoTime();
     pieces = copy;
     piecesSent = 0;
     messagesSent++;
@@ -340,6 +343,11 @@ final class SendLane {
 
   boolean hasPieces() {
     return pieces != null;
+  }
+
+  /// A time before which every accepted message is wholly in the log.
+  long loggedNanos(long nowNanos) {
+    return hasPieces() ? piecesOfferedNanos : nowNanos;
   }
 
   boolean isWritable() {

@@ -59,8 +59,8 @@ class FullLinkTest {
         };
     byte[] large = new byte[1 << 20];
     new Random(1).nextBytes(large);
-    long offeredNanos = System.nanoTime();
     a.send(b, StreamKind.DATA, large);
+    long offeredNanos = System.nanoTime();
     Station.await("a wait", () -> congestion().waitedNanos() > Duration.ofMillis(300).toNanos());
     a.send(b, StreamKind.ACKS, new byte[] {1});
     assertThat(b.awaitMessage().stream()).isEqualTo(StreamKind.ACKS);
@@ -73,6 +73,17 @@ class FullLinkTest {
     Station.await(
         "the report of its delivery",
         () -> System.nanoTime() - offeredNanos > a.transport.inTransitNanos(b.node) + ageNanos);
+  }
+
+  @Test
+  void aMessageInPiecesIsInTransitUntilItsLastPieceHasLeft() {
+    AtomicLong dataBytes = new AtomicLong();
+    toB.drops = packet -> dataBytes.addAndGet(packet.length) > 5 << 20 && isMarker(packet);
+    a.send(b, StreamKind.DATA, new byte[16 << 20]);
+    long offeredNanos = System.nanoTime();
+    Station.await("a part of it", () -> dataBytes.get() > 5 << 20);
+    long ageNanos = System.nanoTime() - offeredNanos;
+    assertThat(a.transport.inTransitNanos(b.node)).isGreaterThan(ageNanos);
   }
 
   @Test
