@@ -40,7 +40,7 @@ class FullLinkTest {
     return Datagrams.isBlock(new UnsafeBuffer(packet)) && packet.length > 400;
   }
 
-  private static boolean isMarker(byte[] packet) {
+  static boolean isMarker(byte[] packet) {
     return new HeaderFlyweight(ByteBuffer.wrap(packet)).headerType()
         == HeaderFlyweight.HDR_TYPE_RTTM;
   }

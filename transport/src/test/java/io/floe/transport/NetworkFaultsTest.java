@@ -236,6 +236,27 @@ class NetworkFaultsTest {
     }
   }
 
+  /// Without answers to markers, the sender takes its retransmission to be in a queue.
+  @Test
+  void aGapWhoseRetransmissionIsStillQueuedIsNoStall() throws Exception {
+    try (Link link = Link.of(13, TIMEOUT, TIMEOUT)) {
+      link.toB().drops = packet -> packet.length > 400 || FullLinkTest.isMarker(packet);
+      link.a().send(link.b(), StreamKind.DATA, new byte[1 << 20]);
+      Station.await(
+          "a wait beyond the timeout",
+          () -> {
+            TransportStatistics.Congestion congestion = link.a().statistics(link.b()).congestion();
+            return link.a().events.size() > 1
+                || (congestion != null
+                    && congestion.waitedNanos() > TIMEOUT.plusSeconds(1).toNanos());
+          });
+      assertThat(link.a().events).hasSize(1);
+      assertThat(link.a().transport.statistics().naksReceived()).isPositive();
+      link.toB().drops = _ -> false;
+      assertThat(link.b().awaitMessage().bytes()).hasSize(1 << 20);
+    }
+  }
+
   @Test
   void aBriefCutCostsNothing() throws Exception {
     try (Link link = Link.of(9, LONG, LONG)) {
