@@ -65,11 +65,11 @@ floe.conf: |
   {{- end }}
   floe.gateway.listen-host = "0.0.0.0"
   floe.gateway.listen-port = 9092
-  {{- /* Not rebootstrap: a Service keeps the pod of a failed machine until the machine is NotReady. */}}
-  floe.gateway.silent-node-action = refresh
+  {{- /* From the pod, because one of 0.4.0 may restart with this file, and would refuse the setting. */}}
+  floe.gateway.silent-node-action = ${?SILENT_NODE_ACTION}
   {{- if .Values.external.enabled }}
   floe.gateway.listeners.external.listen-port = 9094
-  floe.gateway.listeners.external.silent-node-action = refresh
+  floe.gateway.listeners.external.silent-node-action = ${?SILENT_NODE_ACTION}
   {{- end }}
   floe.native.listen = "0.0.0.0:9093"
   floe.http.listen = "0.0.0.0:9640"

@@ -344,6 +344,14 @@ final class HelmChartMultiJvmTest {
     assertThat(settings.get("floe.mirror.profiles-dir")).endsWith("/etc/floe-mirror");
   }
 
+  @ParameterizedTest
+  @CsvSource({"0.4.0-SNAPSHOT, none", "0.5.0, refresh"})
+  void givesAnEarlierImageNoSettingThatItWouldRefuse(String tag, String action) throws Exception {
+    HelmChart chart = HelmChart.render("{image: {tag: %s}}".formatted(tag));
+    assertThat(settings(chart, 0).getOrDefault("floe.gateway.silent-node-action", "none"))
+        .isEqualTo(action);
+  }
+
   @Test
   void givesTheJournalItsOwnVolume() throws Exception {
     HelmChart chart = HelmChart.render("persistence: {storageClass: gp3, journal: {size: 4Gi}}");
