@@ -9,6 +9,7 @@ import io.floe.bench.BenchContext;
 import io.floe.bench.BenchException;
 import io.floe.bench.OtherLoad;
 import io.floe.bench.disk.FreeSpace;
+import io.floe.bench.disk.ScratchDirectory;
 import io.floe.bench.report.Limit;
 import io.floe.bench.report.Report;
 import io.floe.bench.report.RoundLog;
@@ -20,13 +21,16 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /// `floe bench partitions`: what more active partitions cost three nodes, in throughput, latency,
-/// memory and failover time. The counts share a cluster, and each has its own topic.
+/// memory and failover time. Under load the counts share a cluster, and each has its own topic.
+/// [PartitionFailover] compares failover with Kafka's.
 public final class PartitionsBenchmark {
   private static final int NODES = 3;
   private static final int FEW = 100;
@@ -52,6 +56,18 @@ public final class PartitionsBenchmark {
   private static final String LEADERS = "until all have leaders, s";
   private static final ProduceLoad LOAD = ServerWorkload.WIDE.load;
 
+  /// A group of measurements that can run by itself.
+  enum Part {
+    LOAD,
+    FAILOVER,
+    TURNS;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
   /// What is measured.
   public static final class Options {
     @Option(
@@ -61,6 +77,18 @@ public final class PartitionsBenchmark {
         defaultValue = "100,1000,10000",
         description = "The partition counts (default: ${DEFAULT-VALUE}).")
     List<Integer> counts = new ArrayList<>();
+
+    @Option(
+        names = "--parts",
+        split = ",",
+        paramLabel = "NAME",
+        defaultValue = "load,failover,turns",
+        description = {
+          "load (rate, latency and memory), failover (wait and CPU time beside Kafka, at most 3 rounds),"
+              + " or turns (SIGKILL of each node in turn, always with 1,000 partitions).",
+          "Default: ${DEFAULT-VALUE}."
+        })
+    List<Part> parts = new ArrayList<>();
   }
 
   private final BenchContext context;
@@ -74,22 +102,55 @@ public final class PartitionsBenchmark {
       throws IOException, InterruptedException {
     PartitionsBenchmark benchmark = new PartitionsBenchmark(context);
     List<Integer> counts = options.counts.stream().sorted().distinct().toList();
-    benchmark.measure(counts);
-    boolean hasTargets =
-        !context.options().isQuick() && counts.getFirst() == FEW && counts.getLast() == MANY;
-    List<Limit> limits = hasTargets ? benchmark.limits() : List.of();
+    List<Part> parts = options.parts.stream().sorted().distinct().toList();
+    List<Limit> limits = new ArrayList<>();
+    Map<String, String> settings = new HashMap<>(Map.of("floe", FloeServer.FLAGS));
+    if (parts.contains(Part.LOAD)) {
+      benchmark.measure(counts);
+      settings.put("load", LOAD.toString());
+      if (!context.options().isQuick() && counts.getFirst() == FEW && counts.getLast() == MANY) {
+        limits.addAll(benchmark.limits());
+      }
+    }
+    PartitionFailover failover = new PartitionFailover(context, benchmark.log);
+    if (parts.contains(Part.FAILOVER)) {
+      for (int partitions : counts) {
+        failover.measure(partitions);
+      }
+      settings.put("first failover", PartitionFailover.METHOD);
+      limits.addAll(failover.limits());
+    }
+    List<Series> series = new ArrayList<>(benchmark.log.series());
+    if (parts.contains(Part.TURNS)) {
+      Report turns = killEachNodeInTurn(context);
+      turns.settings().forEach((name, value) -> settings.put("kills in turn: " + name, value));
+      series.addAll(turns.series());
+      limits.addAll(turns.limits());
+    }
     return new Report(
         "partitions",
-        context.command()
-            + options.counts.stream()
-                .map(String::valueOf)
-                .collect(Collectors.joining(",", " --partitions ", "")),
+        context.command() + option("partitions", options.counts) + option("parts", parts),
         !context.options().isQuick(),
         context.machine(),
-        Map.of("load", LOAD.toString(), "floe", FloeServer.FLAGS),
-        benchmark.log.series(),
-        List.of(),
+        settings,
+        series,
+        failover.ratios(),
         limits);
+  }
+
+  private static String option(String name, List<?> values) {
+    return values.stream()
+        .map(String::valueOf)
+        .collect(Collectors.joining(",", " --" + name + " ", ""));
+  }
+
+  private static Report killEachNodeInTurn(BenchContext context)
+      throws IOException, InterruptedException {
+    // That benchmark starts its cluster in the directory that the load has used.
+    ScratchDirectory.delete(context.scratch().directory("floe"));
+    FailoverBenchmark.Options options = new FailoverBenchmark.Options();
+    options.scenarios = List.of(FailoverBenchmark.Scenario.WIDE_TURNS);
+    return FailoverBenchmark.run(context, options);
   }
 
   private List<Limit> limits() {
