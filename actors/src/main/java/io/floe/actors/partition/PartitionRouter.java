@@ -25,6 +25,8 @@ import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The fixed address of a partition's appends. It starts the writer of the open segment at the
 /// first append, forwards appends in order, and changes writers at a roll. [WriterAuthority]
@@ -41,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 /// closing. The router stops forwarding and tells it so, which is the last message in that writer's
 /// mailbox. The old writer then returns its queued appends, and they go first.
 final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
+  /// The context's logger walks the stack once for each actor, and a failover starts thousands.
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionRouter.class);
+
   private static final Duration MOVE_PAUSE = Duration.ofMillis(500);
   private static final int MOVE_ATTEMPTS_MAX = 60;
 
@@ -71,7 +76,6 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
       PartitionState served,
       PartitionSettings settings) {
     super(context);
-    context.setLoggerName(PartitionRouter.class);
     this.shared = shared;
     this.served = served;
     this.settings = settings;
@@ -163,7 +167,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
     if (producers == null) {
       String message =
           "the producer state of partition " + served.id() + " cannot be read: " + loaded.failure();
-      getContext().getLog().error(message);
+      LOG.error(message);
       refuseHeld(AppendResult.Reason.STORE_FAILED, message);
     } else if (mayStart(segment)) {
       startWriter(
@@ -286,9 +290,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
       return this;
     }
     if (attempts == MOVE_ATTEMPTS_MAX) {
-      getContext()
-          .getLog()
-          .atWarn()
+      LOG.atWarn()
           .addKeyValue("partition", served.id())
           .addKeyValue("segment", wanted.segment())
           .addKeyValue("reason", wanted.reason())

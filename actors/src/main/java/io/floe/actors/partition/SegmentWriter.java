@@ -46,6 +46,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
@@ -55,6 +57,9 @@ import org.slf4j.spi.LoggingEventBuilder;
 ///
 /// Errors: any exception stops the actor and with it the node. A wrong answer is worse than none.
 final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand> {
+  /// The context's logger walks the stack once for each actor, and a failover starts thousands.
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentWriter.class);
+
   /// The cores' clocks are at most this old when they handle a message. It is also the time between
   /// ticks while readers or a roll wait for one.
   private static final long TICK_NANOS_MIN = 20_000_000;
@@ -113,7 +118,6 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
       PartitionSettings settings,
       ActorRef<PartitionCommand> router) {
     super(context);
-    context.setLoggerName(SegmentWriter.class);
     this.timers = timers;
     this.shared = shared;
     this.served = served;
@@ -422,9 +426,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
   }
 
   private LoggingEventBuilder log(Level level) {
-    return getContext()
-        .getLog()
-        .atLevel(level)
+    return LOG.atLevel(level)
         .addKeyValue("partition", served.id())
         .addKeyValue("segment", core.segment().id());
   }

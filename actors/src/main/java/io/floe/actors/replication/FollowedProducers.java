@@ -9,7 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// The [ReplicaProducers] of the segments that this node follows, from a replica's first batch
-/// until its footer is durable. Footers and new writers ask here before they replay a segment.
+/// until its footer is durable. Footers and new writers ask here before they replay a segment, and
+/// a follower of the next segment before it asks that segment's writer.
 ///
 /// All segments share one memory budget. A segment that would exceed it drops its state, which only
 /// costs a replay at its seal.
@@ -48,6 +49,12 @@ public final class FollowedProducers {
     return followed == null ? null : followed.encodeAt(endOffset);
   }
 
+  /// See [ReplicaProducers#encodeForSuccessor].
+  byte @Nullable [] encodeForSuccessor(SegmentId predecessor, long baseOffset) {
+    Followed followed = segments.get(predecessor);
+    return followed == null ? null : followed.encodeForSuccessor(baseOffset);
+  }
+
   /// The state of one segment.
   public final class Followed {
     private final SegmentId segment;
@@ -67,6 +74,10 @@ public final class FollowedProducers {
 
     private synchronized byte @Nullable [] encodeAt(long endOffset) {
       return producers.encodeAt(endOffset);
+    }
+
+    private synchronized byte @Nullable [] encodeForSuccessor(long baseOffset) {
+      return producers.encodeForSuccessor(baseOffset);
     }
 
     /// Frees the state. Idempotent.

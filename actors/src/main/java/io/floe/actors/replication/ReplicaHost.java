@@ -4,6 +4,7 @@ import io.floe.actors.dispatch.DataPathExecutor;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.consensus.node.NodeRules;
 import io.floe.consensus.node.ReplicaRouter;
+import io.floe.consensus.replication.core.ReplicaProducers;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
 import io.floe.consensus.replication.core.replica.ReplicaStart;
 import io.floe.consensus.replication.message.ReplicationMessage;
@@ -91,6 +92,7 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
   private final Node node;
   private final ReplicaRouter router;
   private final Duration deleteDelay;
+  private MetadataState metadata;
   private boolean isTickScheduled;
   private final Map<SegmentId, ActorRef<ReplicaCommand>> actors = new HashMap<>();
 
@@ -100,6 +102,7 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
     context.setLoggerName(ReplicaHost.class);
     this.shared = shared;
     this.node = node;
+    metadata = state;
     deleteDelay =
         context.getSystem().settings().config().getDuration("floe.compaction.delete-delay");
     router =
@@ -136,7 +139,10 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
   }
 
   private void onApplied(List<AppliedEntry> entries) {
-    entries.forEach(entry -> router.applied(entry.state(), entry.events()));
+    for (AppliedEntry entry : entries) {
+      metadata = entry.state();
+      router.applied(metadata, entry.events());
+    }
     deleteReplaced();
   }
 
@@ -236,7 +242,13 @@ public final class ReplicaHost extends AbstractMatchingBehavior<ReplicaHost.Comm
           getContext()
               .spawnAnonymous(
                   SegmentReplica.create(
-                      shared, getContext().getSelf(), segment, start, isSyncedLater, isWriterHere),
+                      shared,
+                      getContext().getSelf(),
+                      segment,
+                      ReplicaProducers.predecessor(metadata, segment),
+                      start,
+                      isSyncedLater,
+                      isWriterHere),
                   DataPathExecutor.DISPATCHER);
       getContext().watch(actor);
       actors.put(segment.id(), actor);

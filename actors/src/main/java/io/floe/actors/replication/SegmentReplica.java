@@ -1,5 +1,6 @@
 package io.floe.actors.replication;
 
+import io.floe.consensus.replication.core.ReplicaProducers;
 import io.floe.consensus.replication.core.replica.ReplicaCore;
 import io.floe.consensus.replication.core.replica.ReplicaEffects;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
@@ -37,6 +38,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The actor for one of this node's replicas that has no footer yet. It is a thin shell around
 /// [ReplicaCore].
@@ -48,6 +51,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A broken invariant stops the actor and the node, because a wrong response is worse than none.
 final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
+  /// The context's logger walks the stack once for each actor, and a failover starts thousands.
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentReplica.class);
+
   private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration RETRY = Duration.ofMillis(50);
   private static final Duration NO_SPACE_RETRY = Duration.ofSeconds(1);
@@ -61,6 +67,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
   private final ActorRef<ReplicaHost.Command> host;
   private final TimerScheduler<ReplicaCommand> timers;
   private final SegmentDescription segment;
+  private final @Nullable SegmentId predecessor;
   private final boolean isSyncedLater;
   private final ReplicaCore core;
   private final Effects effects = new Effects();
@@ -95,15 +102,16 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
       ReplicaShared shared,
       ActorRef<ReplicaHost.Command> host,
       SegmentDescription segment,
+      @Nullable SegmentId predecessor,
       ReplicaStart start,
       boolean isSyncedLater,
       boolean isWriterLocal) {
     super(context);
-    context.setLoggerName(SegmentReplica.class);
     this.timers = timers;
     this.shared = shared;
     this.host = host;
     this.segment = segment;
+    this.predecessor = predecessor;
     this.isSyncedLater = isSyncedLater;
     this.core =
         new ReplicaCore(
@@ -119,6 +127,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     shared.plane().registerReplica(segment.id(), inbox);
   }
 
+  /// @param predecessor see [ReplicaProducers#predecessor]
   /// @param start the state of the replica in the store
   /// @param isSyncedLater whether a new replica acknowledges records once they are written, before
   ///   the sync; an existing replica keeps the mode with which it was created
@@ -127,6 +136,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
       ReplicaShared shared,
       ActorRef<ReplicaHost.Command> host,
       SegmentDescription segment,
+      @Nullable SegmentId predecessor,
       ReplicaStart start,
       boolean isSyncedLater,
       boolean isWriterLocal) {
@@ -140,6 +150,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
                         shared,
                         host,
                         segment,
+                        predecessor,
                         start,
                         isSyncedLater,
                         isWriterLocal)));
@@ -394,9 +405,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
         open = shared.store().resume(segment.id(), new ToSelf(getContext().getSelf()));
         openSegment = open;
       } catch (StoreException e) {
-        getContext()
-            .getLog()
-            .atError()
+        LOG.atError()
             .addKeyValue("segment", segment.id())
             .log("this replica accepts no more writes: {}", e.getMessage());
       }
@@ -429,11 +438,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
             shared.store().open(spec(), producerState, new ToSelf(getContext().getSelf()));
       } catch (IllegalArgumentException e) {
         // The replica is already sealed, and this node's applied metadata is stale.
-        getContext()
-            .getLog()
-            .atWarn()
-            .addKeyValue("segment", segment.id())
-            .log("not opened: {}", e.getMessage());
+        LOG.atWarn().addKeyValue("segment", segment.id()).log("not opened: {}", e.getMessage());
         onProducerState(null);
         return;
       }
@@ -473,9 +478,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
       step(new ReplicaEvent.FencePersisted(done.attempt()));
     } else {
       // A higher attempt or SEALED reached the store first. The event for it follows.
-      getContext()
-          .getLog()
-          .atInfo()
+      LOG.atInfo()
           .addKeyValue("segment", segment.id())
           .addKeyValue("answer", done.answer())
           .log("fence not made");
@@ -486,9 +489,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     if (failure == null) {
       step(new ReplicaEvent.Finished());
     } else if (cause(failure) instanceof ReplicaFinalizer.Differs differs) {
-      getContext()
-          .getLog()
-          .atError()
+      LOG.atError()
           .addKeyValue("segment", segment.id())
           .log("this replica differs from the sealed segment: {}", differs.getMessage());
       step(new ReplicaEvent.Unfinished());
@@ -516,7 +517,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
       } else if (status != null && status.durableEnd() > segment.baseOffset()) {
         onSelf(new ReplicaCommand.TableFetched(UNKNOWN_PRODUCER_STATE));
       } else {
-        fetchProducerState(source);
+        findProducerState(source);
       }
     }
 
@@ -524,7 +525,15 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
       getContext().getSelf().tell(command);
     }
 
-    private void fetchProducerState(NodeId source) {
+    private void findProducerState(NodeId source) {
+      byte[] followed =
+          predecessor == null
+              ? null
+              : shared.finalizer().followed().encodeForSuccessor(predecessor, segment.baseOffset());
+      if (followed != null) {
+        onSelf(new ReplicaCommand.TableFetched(followed));
+        return;
+      }
       ActorRef<ReplicaCommand> self = getContext().getSelf();
       shared
           .plane()

@@ -281,6 +281,7 @@ class DataPlaneEnvelopesTest {
                 shared,
                 kit.<ReplicaHost.Command>createTestProbe().getRef(),
                 segment,
+                null,
                 Starts.of(segment, null),
                 false,
                 false));

@@ -3,12 +3,20 @@ package io.floe.actors.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.floe.consensus.replication.core.ProducerState;
+import io.floe.consensus.replication.core.ReplicaProducers;
+import io.floe.consensus.replication.message.SegmentDescription;
+import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
+import io.floe.model.TopicId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.MarkerBatch;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.SegmentRecord;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /// When a follower's producer state is given out, and what it may cost. `FollowedStateTest`
@@ -39,6 +47,41 @@ class FollowedProducersTest {
     assertThat(all.encodeAt(FIRST, 3)).isNull();
     followed.close();
     assertThat(all.encodeAt(FIRST, 2)).isNull();
+  }
+
+  @Test
+  void aSuccessorGetsTheProducersButNotTheOutcomesOfItsPredecessor() {
+    FollowedProducers.Followed followed = all.follow(FIRST, 0, EMPTY);
+    followed.append(
+        new BatchBuilder(Compression.NONE, 1 << 10)
+            .begin(0)
+            .producer(7, (short) 0, 0)
+            .transactional()
+            .append(1, null, null)
+            .build());
+    followed.append(MarkerBatch.build(7, (short) 0, false, 0, 0).putLong(0, 1));
+    ProducerState writers = ProducerState.decode(all.encodeAt(FIRST, 2));
+    assertThat(writers.outcomes().outcomes()).hasSize(1);
+    writers.beginSegment();
+
+    assertThat(all.encodeForSuccessor(FIRST, 2)).isEqualTo(writers.encode());
+    assertThat(all.encodeForSuccessor(FIRST, 1)).isNull();
+    assertThat(all.encodeForSuccessor(SECOND, 2)).isNull();
+  }
+
+  @Test
+  void onlyASegmentThatIsSealedAtTheBaseIsAPredecessor() {
+    PartitionId id = new PartitionId(new TopicId(new UUID(1, 1)), 0);
+    MetadataState state = ReplicationRig.sealedOn(ReplicationRig.OTHER, id.topic(), 1, 1, 5);
+    SegmentRecord sealed = state.partition(id).chain().getFirst();
+    SegmentDescription open = SegmentDescription.of(id, state.partition(id).last());
+    SegmentDescription afterGap =
+        new SegmentDescription(id, open.id(), open.epoch(), 6, open.writer(), open.replicas(), 1);
+
+    assertThat(ReplicaProducers.predecessor(state, open)).isEqualTo(sealed.id());
+    assertThat(ReplicaProducers.predecessor(state, afterGap)).isNull();
+    assertThat(ReplicaProducers.predecessor(state, SegmentDescription.of(id, sealed))).isNull();
+    assertThat(ReplicaProducers.predecessor(MetadataState.EMPTY, open)).isNull();
   }
 
   /// A sealed replica answers a request for its table with the one at its end.

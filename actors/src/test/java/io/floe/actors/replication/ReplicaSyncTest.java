@@ -249,6 +249,34 @@ class ReplicaSyncTest {
     assertThat(footers.followed().encodeAt(id, 1)).isNull();
   }
 
+  /// The peer never answers a request for the producer state.
+  @Test
+  void aFollowerOfTheNextSegmentTakesTheProducerStateThatItsNodeHasKept() throws Exception {
+    var _ = followerWithTheBatch();
+    SegmentId next = new SegmentId(SEGMENT_IDS.incrementAndGet());
+    peer.watch(next);
+    KIT.spawn(
+            SegmentReplica.create(
+                shared(),
+                host.getRef(),
+                successor(next),
+                id,
+                Starts.of(successor(next), null),
+                false,
+                false))
+        .tell(new ReplicaCommand.Event(new ReplicaEvent.Opened()));
+
+    assertThat(peer.next(Status.class).isReady()).isTrue();
+    assertThat(store.producerStateAtBase(next))
+        .succeedsWithin(TIMEOUT)
+        .isEqualTo(footers.followed().encodeForSuccessor(id, 1));
+  }
+
+  private SegmentDescription successor(SegmentId next) {
+    return new SegmentDescription(
+        segment.partition(), next, EPOCH, 1, OTHER.writer(), segment.replicas(), 2);
+  }
+
   @Test
   void recoveryWritesAdvanceTheProducerStateAndAShortReplicaFreesIt() throws Exception {
     ActorRef<ReplicaCommand> replica = follower();
@@ -348,21 +376,10 @@ class ReplicaSyncTest {
 
   private ActorRef<ReplicaCommand> replica(ReplicaStart start, boolean isWriterHere)
       throws InterruptedException {
-    ReplicaShared shared =
-        new ReplicaShared(
-            store,
-            peer.testedPlane(),
-            SELF.replica(),
-            SELF.writer(),
-            new FenceGroups(store),
-            footers,
-            new ReadableEnds(),
-            ForkJoinPool.commonPool(),
-            level::get,
-            FATAL::add);
     ActorRef<ReplicaCommand> replica =
         KIT.spawn(
-            SegmentReplica.create(shared, host.getRef(), segment, start, false, isWriterHere));
+            SegmentReplica.create(
+                shared(), host.getRef(), segment, null, start, false, isWriterHere));
     replica.tell(new ReplicaCommand.Event(new ReplicaEvent.Opened()));
     // The first round ends behind OPENED, the second behind the preparation that it starts.
     Semaphore done = new Semaphore(0);
@@ -380,6 +397,20 @@ class ReplicaSyncTest {
       done.acquire();
     }
     return replica;
+  }
+
+  private ReplicaShared shared() {
+    return new ReplicaShared(
+        store,
+        peer.testedPlane(),
+        SELF.replica(),
+        SELF.writer(),
+        new FenceGroups(store),
+        footers,
+        new ReadableEnds(),
+        ForkJoinPool.commonPool(),
+        level::get,
+        FATAL::add);
   }
 
   private ActorRef<ReplicaCommand> follower() throws InterruptedException {

@@ -1,8 +1,13 @@
 package io.floe.consensus.replication.core;
 
+import io.floe.consensus.replication.message.SegmentDescription;
+import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.MarkerBatch;
+import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.SegmentRecord;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +64,26 @@ public final class ReplicaProducers {
   /// The stored form of the state at `endOffset`; null unless the replica ends there.
   public byte @Nullable [] encodeAt(long endOffset) {
     return state != null && state.endOffset() == endOffset ? state.encode() : null;
+  }
+
+  /// The stored form of the state with which a successor at `baseOffset` begins; null unless the
+  /// replica ends there.
+  public byte @Nullable [] encodeForSuccessor(long baseOffset) {
+    byte[] atEnd = encodeAt(baseOffset);
+    ProducerState atBase = atEnd == null ? null : decode(atEnd, baseOffset);
+    return atBase == null ? null : atBase.encode();
+  }
+
+  /// The segment whose replicas can give [#encodeForSuccessor] for `segment`, or null. It must be
+  /// sealed exactly at the base: a fenced replica may end there with records that the seal dropped.
+  public static @Nullable SegmentId predecessor(MetadataState state, SegmentDescription segment) {
+    PartitionRecord partition = state.partition(segment.partition());
+    int index = partition == null ? -1 : partition.indexOf(segment.id());
+    if (partition == null || index < 1) {
+      return null;
+    }
+    SegmentRecord before = partition.chain().get(index - 1);
+    return before.sealed().endOffset() == segment.baseOffset() ? before.id() : null;
   }
 
   /// How many producers, open transactions and outcomes it holds.
