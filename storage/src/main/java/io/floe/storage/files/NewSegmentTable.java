@@ -24,6 +24,10 @@ public final class NewSegmentTable implements MaintenanceThread.Duty {
   /// Every addition writes the whole file.
   private static final int SIZE_BYTES_MAX = 4 << 20;
 
+  /// The pause after an addition, for each descriptor that it wrote. Without it, a failover of
+  /// thousands of segments rewrites them all for every few that arrive.
+  static final long PAUSE_NANOS_EACH = 20_000;
+
   private static final long PRUNE_NANOS = 5_000_000_000L;
 
   private final StoreLayout layout;
@@ -36,6 +40,8 @@ public final class NewSegmentTable implements MaintenanceThread.Duty {
   /// When [#saved] last had no removed segment, or was pruned.
   private long exactNanos = System.nanoTime();
 
+  private volatile long pauseEndNanos = System.nanoTime();
+
   public NewSegmentTable(StoreLayout layout, Disk disk) {
     this.layout = layout;
     this.disk = disk;
@@ -44,6 +50,11 @@ public final class NewSegmentTable implements MaintenanceThread.Duty {
   /// The bytes of a descriptor file, or null. Does not block.
   public byte @Nullable [] descriptor(SegmentId id) {
     return descriptors.get(id);
+  }
+
+  /// How much longer new segments should gather before the next addition. Does not block.
+  long pauseNanos(long nowNanos) {
+    return Math.max(0, pauseEndNanos - nowNanos);
   }
 
   /// Makes descriptors durable. Returns false if the table has no room for them.
@@ -61,6 +72,7 @@ public final class NewSegmentTable implements MaintenanceThread.Duty {
     saved.addAll(added.keySet());
     save(all);
     descriptors.putAll(added);
+    pauseEndNanos = System.nanoTime() + all.size() * PAUSE_NANOS_EACH;
     return true;
   }
 

@@ -7,7 +7,9 @@ import io.floe.storage.StoreTuning;
 import io.floe.storage.write.AppendPipeline;
 import io.floe.storage.write.SegmentTail;
 import io.floe.storage.write.StoreThread;
+import io.floe.storage.write.TailLifecycle;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -51,6 +53,10 @@ public final class SegmentPreparer implements MaintenanceThread.Duty {
   private final int burstSegments;
   private final IntConsumer onCreated;
   private final Queue<SegmentTail> toPrepare = new ConcurrentLinkedQueue<>();
+
+  /// New segments that came during a pause of the table.
+  private final Queue<SegmentTail> gathered = new ArrayDeque<>();
+
   private final Set<SegmentTail> withoutSpace = new LinkedHashSet<>();
   private long lastRetryNanos = System.nanoTime();
   private volatile @Nullable String shortage;
@@ -84,6 +90,9 @@ public final class SegmentPreparer implements MaintenanceThread.Duty {
 
   @Override
   public long intervalMillis() {
+    if (!gathered.isEmpty()) {
+      return Math.min(RETRY_MILLIS, 1 + parts.table.pauseNanos(System.nanoTime()) / 1_000_000);
+    }
     return withoutSpace.isEmpty() ? MaintenanceThread.IDLE_MILLIS : RETRY_MILLIS;
   }
 
@@ -97,11 +106,19 @@ public final class SegmentPreparer implements MaintenanceThread.Duty {
     if (isRetryDue()) {
       List.copyOf(withoutSpace).forEach(tail -> begin(tail, fresh, cold));
     }
+    boolean isPaused = parts.table.pauseNanos(System.nanoTime()) > 0;
     SegmentTail next;
+    while (!isPaused && fresh.size() < BATCH_MAX && (next = gathered.poll()) != null) {
+      begin(next, fresh, cold);
+    }
     while (fresh.size() < BATCH_MAX
         && cold.size() < IdleSegments.WAKES_MAX
         && (next = toPrepare.poll()) != null) {
-      begin(next, fresh, cold);
+      if (isPaused && next.lifecycle().state() == TailLifecycle.State.NEW) {
+        gathered.add(next);
+      } else {
+        begin(next, fresh, cold);
+      }
     }
     // Each file is open until its batch is read.
     int step = Math.min(IdleSegments.WAKES_MAX, parts.budget.createdMax());

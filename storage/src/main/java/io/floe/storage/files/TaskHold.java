@@ -4,7 +4,8 @@ package io.floe.storage.files;
 ///
 /// A failover fences many segments, and then creates as many. Producers wait for both. Nobody waits
 /// for the footers and deletions that it also queues, so those are held until the bursts have
-/// ended. After the longest hold, no burst counts until the queue has been empty.
+/// ended. A larger failover takes longer, and has longer gaps between its bursts, so both limits
+/// grow with the segments. After the longest hold, no burst counts until the queue has been empty.
 ///
 /// Units: nanoseconds of a monotonic clock. Thread-safety: any thread.
 final class TaskHold {
@@ -16,11 +17,20 @@ final class TaskHold {
 
   static final long HOLD_NANOS_MAX = 10_000_000_000L;
 
+  /// A hold of more segments than this stretches both limits in proportion.
+  static final int LARGE_SEGMENTS = 500;
+
+  /// Deletions, which free space, never wait longer than this many [#HOLD_NANOS_MAX].
+  static final int STRETCH_MAX = 3;
+
   /// Whether a task may have been held since the queue was last empty.
   private boolean isBehind;
 
   private long sinceNanos;
   private long untilNanos;
+
+  /// In the bursts since [#sinceNanos].
+  private long servedSegments;
 
   /// So many segments were just fenced or created together.
   synchronized void served(int segments, long nowNanos) {
@@ -30,8 +40,18 @@ final class TaskHold {
     if (!isBehind) {
       isBehind = true;
       sinceNanos = nowNanos;
+      servedSegments = 0;
     }
-    untilNanos = sinceNanos + Math.min(nowNanos - sinceNanos + QUIET_NANOS, HOLD_NANOS_MAX);
+    servedSegments += segments;
+    untilNanos =
+        sinceNanos
+            + Math.min(nowNanos - sinceNanos + stretched(QUIET_NANOS), stretched(HOLD_NANOS_MAX));
+  }
+
+  private long stretched(long nanos) {
+    return nanos
+        / LARGE_SEGMENTS
+        * Math.clamp(servedSegments, LARGE_SEGMENTS, STRETCH_MAX * LARGE_SEGMENTS);
   }
 
   /// How much longer tasks must wait; 0 if they may run.

@@ -28,6 +28,7 @@ import io.floe.testsupport.disk.PowerLoss;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -102,6 +103,26 @@ class NewSegmentTableTest {
           .allMatch(each -> Arrays.equals(each.producerStateAtBase(), TestLog.TABLE));
       assertThat(layout().newSegments()).doesNotExist();
     }
+  }
+
+  @Test
+  void segmentsThatComeDuringThePauseAfterALargeAdditionAreDurableToo() throws Exception {
+    int last = 600;
+    crashAfter(
+        store -> {
+          List<TestLog> logs = new ArrayList<>();
+          for (int id = 3; id < last - 2; id++) {
+            logs.add(TestLog.open(store, TestLog.spec(id)));
+            var _ = logs.getLast().segment().reserve(200);
+          }
+          logs.getLast().reserve(200);
+          for (int id = last - 2; id <= last; id++) {
+            TestLog.open(store, TestLog.spec(id)).appendOneByOne(1, 100);
+          }
+        });
+
+    assertThat(NewSegments.decode(Files.readAllBytes(layout().newSegments()), "").descriptors())
+        .hasSize(last);
   }
 
   @Test

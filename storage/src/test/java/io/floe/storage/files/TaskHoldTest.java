@@ -30,12 +30,23 @@ class TaskHoldTest {
   }
 
   @Test
+  void aLargeFailoverMayHaveLongerGapsBetweenItsBursts() {
+    hold.served(TaskHold.LARGE_SEGMENTS, START);
+    assertThat(hold.leftNanos(START)).isEqualTo(QUIET_NANOS);
+    hold.served(TaskHold.LARGE_SEGMENTS, START);
+    assertThat(hold.leftNanos(START)).isEqualTo(2 * QUIET_NANOS);
+    hold.served(100_000, START);
+    assertThat(hold.leftNanos(START)).isEqualTo(TaskHold.STRETCH_MAX * QUIET_NANOS);
+  }
+
+  @Test
   void endlessBurstsHoldTasksAgainOnlyAfterTheQueueHasDrained() {
-    for (long passed = 0; passed < 2 * HOLD_NANOS_MAX; passed += QUIET_NANOS / 2) {
+    long longest = TaskHold.STRETCH_MAX * HOLD_NANOS_MAX;
+    for (long passed = 0; passed < 2 * longest; passed += QUIET_NANOS / 2) {
       hold.served(BURST_SEGMENTS, START + passed);
-      assertThat(hold.leftNanos(START + passed) > 0).isEqualTo(passed < HOLD_NANOS_MAX);
+      assertThat(hold.leftNanos(START + passed) > 0).isEqualTo(passed < longest);
     }
-    long now = START + 2 * HOLD_NANOS_MAX;
+    long now = START + 2 * longest;
     hold.queueEmpty(now);
     hold.served(BURST_SEGMENTS, now);
     assertThat(hold.leftNanos(now)).isEqualTo(QUIET_NANOS);
