@@ -11,6 +11,7 @@ import io.floe.consensus.replication.message.ReplicationMessage.Append;
 import io.floe.consensus.replication.message.ReplicationMessage.Fetched;
 import io.floe.consensus.replication.message.SegmentDescription;
 import io.floe.model.NodeId;
+import io.floe.model.SegmentId;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.simulation.World;
 import io.floe.simulation.cluster.ClusterFault;
@@ -139,7 +140,8 @@ public final class ReplicaShell implements ReplicaEffects {
   @Override
   public void prepare(NodeId source) {
     ReplicaFile file = file();
-    byte[] local = node.writing.localTable(segment);
+    byte[] followed = followedState();
+    byte[] local = followed != null ? followed : node.writing.localTable(segment);
     if (local != null) {
       putTable(file, local);
     } else {
@@ -154,6 +156,15 @@ public final class ReplicaShell implements ReplicaEffects {
                 }
               }));
     }
+  }
+
+  /// The producer state at the base, if the replica of the previous segment still has it.
+  private byte @Nullable [] followedState() {
+    SegmentId id = ReplicaProducers.predecessor(node.metadata(), segment);
+    ReplicaShell before = id == null ? null : node.replicaShell(id);
+    return before == null || before.producers == null || before.isWriterHere
+        ? null
+        : before.producers.encodeForSuccessor(segment.baseOffset());
   }
 
   /// The table came.
