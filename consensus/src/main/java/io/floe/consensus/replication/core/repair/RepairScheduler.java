@@ -194,10 +194,14 @@ public final class RepairScheduler {
     repairs.planned(state, plan.copies());
     repairs.fill(view, conditions.hasRoom, nowNanos);
     removals.planned(state, plan.removals());
+    boolean areRollsLeft = plan.rolls().size() == RepairPlan.Bounds.DEFAULT.rollsPerWriter();
     for (RollWanted roll : plan.rolls()) {
       if ((conditions.isCalm || roll.why() != RollWanted.Why.PREFERRED_LEADER)
           && claimRoll(roll.segment(), nowNanos)) {
         host.roll(roll.partition(), roll.segment(), roll.why().toString(), null);
+        // A segment that lacks a replica loses its ack quorum with the next failure, so the rolls
+        // beyond the bound must not wait for the pace.
+        isPlanDue |= areRollsLeft && roll.why() == RollWanted.Why.MORE_COPIES;
       }
     }
     if (conditions.isCalm

@@ -13,6 +13,7 @@ import io.floe.consensus.metadata.core.MetadataCommand.ReplaceReplica;
 import io.floe.consensus.metadata.core.MetadataMachine;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.placement.PlacementCluster;
+import io.floe.consensus.placement.RepairPlan;
 import io.floe.consensus.placement.SuccessorPlanner;
 import io.floe.consensus.replication.core.repair.SchedulerEvent.Verification;
 import io.floe.consensus.replication.core.repair.SchedulerHost.Repair;
@@ -376,6 +377,28 @@ final class RepairSchedulerTest {
     assertThat(verifying).isEmpty();
     ticks(1);
     assertThat(verifying).hasSize(1);
+  }
+
+  @Test
+  void rollsThatAddAReturnedNodeGoOnAtEachTickEvenAfterASlowPlan() {
+    int bound = RepairPlan.Bounds.DEFAULT.rollsPerWriter();
+    cluster.stop(2);
+    topic(1, 5 * bound, 0);
+    for (int index = 0; index < 5 * bound; index++) {
+      cluster.roll(partition(1, index), 0);
+    }
+    cluster.live.add(node(2));
+    for (int plans = 1; plans <= 2; plans++) {
+      step(new SchedulerEvent.Tick(cluster.livenessView(), true, nowNanos));
+      nowNanos += RepairScheduler.TICK_NANOS;
+      step(new SchedulerEvent.TickEnded(nowNanos));
+      assertThat(rolls).hasSize(plans * bound);
+      RepairPlan.plan(cluster.livenessView(), RepairPlan.Bounds.DEFAULT, _ -> false)
+          .of(node(0))
+          .rolls()
+          .forEach(roll -> cluster.roll(roll.partition(), 0));
+      step(new SchedulerEvent.Applied(state(), List.of(), nowNanos));
+    }
   }
 
   @Test
