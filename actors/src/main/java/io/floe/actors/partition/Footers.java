@@ -144,7 +144,10 @@ public final class Footers implements ReplicaFinalizer {
                 throw new CompletionException(e);
               }
             })
-        .thenCompose(table -> sealed(segment, endOffset, table));
+        .thenCompose(
+            table ->
+                sealed(segment, endOffset, table)
+                    .whenComplete((_, _) -> tables.forgetReplay(segment)));
   }
 
   private synchronized CompletableFuture<byte[]> afterOthers(Supplier<byte[]> reading) {

@@ -67,6 +67,10 @@ final class ProducerStates {
   /// Left-over segments that have no footer yet.
   private final ConcurrentHashMap<SegmentId, LeftOver> startupRecovery = new ConcurrentHashMap<>();
 
+  /// The tables at the ends of segments that were replayed without a gap for a footer, until that
+  /// is written. A failover postpones it, and the next writer would replay the segment again.
+  private final ConcurrentHashMap<SegmentId, byte[]> replayed = new ConcurrentHashMap<>();
+
   /// @param tableAtBase as it was given when the segment was opened
   private record LeftOver(
       long endOffset, @SuppressWarnings("ArrayRecordComponent") byte[] tableAtBase) {}
@@ -101,6 +105,11 @@ final class ProducerStates {
   /// From now on the footer has the segment's table.
   void remove(SegmentId segment) {
     startupRecovery.remove(segment);
+  }
+
+  /// The footer for which the segment was replayed is written, or has failed.
+  void forgetReplay(SegmentId segment) {
+    replayed.remove(segment);
   }
 
   /// The table at the base of a partition's last segment; belongs to the caller.
@@ -152,6 +161,11 @@ final class ProducerStates {
             : null;
     if (inMemory != null) {
       return CompletableFuture.completedFuture(ProducerState.decode(inMemory));
+    }
+    byte[] kept = replayed.get(before.id());
+    ProducerState forFooter = kept == null ? null : tableAt(endOf(before), kept);
+    if (forFooter != null) {
+      return CompletableFuture.completedFuture(forFooter);
     }
     List<ReplicaId> holders =
         before.state() instanceof SegmentState.Sealed sealed ? sealed.replicas() : List.of();
@@ -324,7 +338,8 @@ final class ProducerStates {
     return new Made(table, isWhole);
   }
 
-  /// The table at the end of a copy that has no footer yet. Reads the disk.
+  /// The table at the end of a copy that has no footer yet. Reads the disk, and keeps a whole table
+  /// until [#forgetReplay].
   ///
   /// @param tableAtBase when the store does not keep it
   /// @param mustBeWhole whether a batch that cannot be read is an error
@@ -339,7 +354,9 @@ final class ProducerStates {
                   ? store.producerStateAtBase(segment).toCompletableFuture().join()
                   : tableAtBase);
       table.beginSegment();
-      if (!replay(table, segment, endOffset) && mustBeWhole) {
+      if (replay(table, segment, endOffset)) {
+        replayed.put(segment, table.encode());
+      } else if (mustBeWhole) {
         throw new StoreException(
             StoreException.Category.DAMAGED,
             "segment " + segment + " has batches that cannot be read");

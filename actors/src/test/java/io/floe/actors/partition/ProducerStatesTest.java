@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.actors.replication.ReplicaFinalizer;
+import io.floe.actors.replication.ReplicationRig;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataEvent;
@@ -21,12 +22,15 @@ import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaId;
+import io.floe.storage.DurabilityListener;
 import io.floe.storage.FenceRequest;
+import io.floe.storage.OpenSegment;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
 import io.floe.storage.StoreSettings;
 import io.floe.storage.engine.SegmentStores;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +55,10 @@ class ProducerStatesTest {
   private MetadataState state = MetadataState.EMPTY;
   private int followedRecords;
   private boolean isFormerFollower;
+
+  /// How many records the store has when it replays them for a footer; -1 for no such replay.
+  private int replayedRecords = -1;
+
   private Executor mayBlock = ForkJoinPool.commonPool();
 
   private void apply(MetadataCommand command) {
@@ -72,6 +81,23 @@ class ProducerStatesTest {
     followedRecords = 5;
     assertThat(loaded(null).get(60, TimeUnit.SECONDS).epochOf(7)).isEqualTo((short) 3);
     assertThat(asked).isEmpty();
+  }
+
+  @Test
+  void aNewWriterTakesTheReplayThatWasMadeForTheFooter() throws Exception {
+    replayedRecords = 5;
+    mayBlock =
+        _ -> {
+          throw new AssertionError("replayed again");
+        };
+    assertThat(loaded(null).get().epochOf(7)).isEqualTo((short) 3);
+  }
+
+  @Test
+  void aNewWriterDoesNotTakeAReplayThatPassedOverRecords() throws Exception {
+    replayedRecords = 0;
+    assertThat(loaded(ReplicaFinalizer.emptyTable(5), true).get().endOffset()).isEqualTo(5);
+    assertThat(asked).containsExactly(new NodeId(2));
   }
 
   /// Its state has a batch that the seal dropped.
@@ -148,6 +174,15 @@ class ProducerStatesTest {
     }
   }
 
+  private static ByteBuffer batch(int records) {
+    BatchBuilder batch =
+        new BatchBuilder(Compression.NONE, 1 << 10).begin(0).producer(7, (short) 3, 0);
+    for (int i = 0; i < records; i++) {
+      batch.append(1, null, null);
+    }
+    return batch.build();
+  }
+
   private CompletableFuture<ProducerState> loaded(byte @Nullable [] elsewhere) throws Exception {
     return loaded(elsewhere, false);
   }
@@ -209,15 +244,35 @@ class ProducerStatesTest {
               mayBlock,
               () -> CompletableFuture.runAsync(() -> {}));
       if (followedRecords > 0) {
-        BatchBuilder batch =
-            new BatchBuilder(Compression.NONE, 1 << 10).begin(0).producer(7, (short) 3, 0);
-        for (int i = 0; i < followedRecords; i++) {
-          batch.append(1, null, null);
-        }
         tables
             .followed()
             .follow(opened.last().id(), 0, ReplicaFinalizer.emptyTable(0))
-            .append(batch.build());
+            .append(batch(followedRecords));
+      }
+      if (replayedRecords > 0) {
+        SegmentSpec spec = new SegmentSpec(opened.last().id(), id, 0, opened.last().epoch(), false);
+        Semaphore notices = new Semaphore(0);
+        OpenSegment open =
+            store.open(
+                spec,
+                ReplicaFinalizer.emptyTable(0),
+                ReplicationRig.fake(
+                    DurabilityListener.class,
+                    (_, _) -> {
+                      notices.release();
+                      return null;
+                    }));
+        ByteBuffer batch = batch(replayedRecords);
+        while (open.reserve(batch.remaining()) == OpenSegment.Space.PREPARING) {
+          notices.acquire();
+        }
+        open.append(batch, 0);
+        while (open.durableEnd() < open.endOffset()) {
+          notices.acquire();
+        }
+      }
+      if (replayedRecords >= 0) {
+        var _ = tables.atEnd(opened.last().id(), 5, null, false);
       }
       CompletableFuture<ProducerState> table =
           tables.atBaseOfLast(Objects.requireNonNull(state.partition(id))).toCompletableFuture();

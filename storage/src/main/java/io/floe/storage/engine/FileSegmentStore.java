@@ -163,7 +163,7 @@ final class FileSegmentStore implements SegmentStore {
     return parts.maintenance.computeFirst(
         () -> {
           List<FenceAnswer> answers = parts.fencing.fence(all, owner);
-          parts.maintenance.served(all.size());
+          parts.maintenance.fenced(all.size());
           return answers;
         });
   }

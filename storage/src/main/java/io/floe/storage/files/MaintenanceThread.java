@@ -173,7 +173,12 @@ public final class MaintenanceThread {
     idleTask = task;
   }
 
-  /// Reports that so many segments were just fenced or created together.
+  /// Reports that so many segments were just fenced together.
+  public void fenced(int segments) {
+    hold.fenced(segments, System.nanoTime());
+  }
+
+  /// Reports that so many segments were just created together.
   public void served(int segments) {
     hold.served(segments, System.nanoTime());
   }

@@ -5,7 +5,7 @@ package io.floe.storage.files;
 /// A failover fences many segments, and then creates as many. Producers wait for both. Nobody waits
 /// for the footers and deletions that it also queues, so those are held until the bursts have
 /// ended. A larger failover takes longer, and has longer gaps between its bursts, so both limits
-/// grow with the segments. After the longest hold, no burst counts until the queue has been empty.
+/// grow with the fences. After the longest hold, no burst counts until the queue has been empty.
 ///
 /// Units: nanoseconds of a monotonic clock. Thread-safety: any thread.
 final class TaskHold {
@@ -17,8 +17,8 @@ final class TaskHold {
 
   static final long HOLD_NANOS_MAX = 10_000_000_000L;
 
-  /// A hold of more segments than this stretches both limits in proportion.
-  static final int LARGE_SEGMENTS = 500;
+  /// A hold with more fences than this stretches both limits in proportion.
+  static final int LARGE_SEGMENTS = 200;
 
   /// Deletions, which free space, never wait longer than this many [#HOLD_NANOS_MAX].
   static final int STRETCH_MAX = 3;
@@ -30,19 +30,29 @@ final class TaskHold {
   private long untilNanos;
 
   /// In the bursts since [#sinceNanos].
-  private long servedSegments;
+  private long fencedSegments;
 
-  /// So many segments were just fenced or created together.
-  synchronized void served(int segments, long nowNanos) {
+  /// So many segments were just fenced together.
+  void fenced(int segments, long nowNanos) {
+    burst(segments, segments, nowNanos);
+  }
+
+  /// So many segments were just created together. That stretches no limit, because the rolls after
+  /// a node's return create many too, while its repairs wait here.
+  void served(int segments, long nowNanos) {
+    burst(segments, 0, nowNanos);
+  }
+
+  private synchronized void burst(int segments, int fenced, long nowNanos) {
     if (segments < BURST_SEGMENTS) {
       return;
     }
     if (!isBehind) {
       isBehind = true;
       sinceNanos = nowNanos;
-      servedSegments = 0;
+      fencedSegments = 0;
     }
-    servedSegments += segments;
+    fencedSegments += fenced;
     untilNanos =
         sinceNanos
             + Math.min(nowNanos - sinceNanos + stretched(QUIET_NANOS), stretched(HOLD_NANOS_MAX));
@@ -51,7 +61,7 @@ final class TaskHold {
   private long stretched(long nanos) {
     return nanos
         / LARGE_SEGMENTS
-        * Math.clamp(servedSegments, LARGE_SEGMENTS, STRETCH_MAX * LARGE_SEGMENTS);
+        * Math.clamp(fencedSegments, LARGE_SEGMENTS, STRETCH_MAX * LARGE_SEGMENTS);
   }
 
   /// How much longer tasks must wait; 0 if they may run.

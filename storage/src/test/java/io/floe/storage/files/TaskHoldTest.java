@@ -30,23 +30,29 @@ class TaskHoldTest {
   }
 
   @Test
-  void aLargeFailoverMayHaveLongerGapsBetweenItsBursts() {
-    hold.served(TaskHold.LARGE_SEGMENTS, START);
+  void aLargeFailoverMayHaveLongerGapsAndLastLonger() {
+    hold.fenced(TaskHold.LARGE_SEGMENTS, START);
     assertThat(hold.leftNanos(START)).isEqualTo(QUIET_NANOS);
-    hold.served(TaskHold.LARGE_SEGMENTS, START);
+    hold.fenced(TaskHold.LARGE_SEGMENTS, START);
     assertThat(hold.leftNanos(START)).isEqualTo(2 * QUIET_NANOS);
-    hold.served(100_000, START);
+    hold.fenced(100_000, START);
     assertThat(hold.leftNanos(START)).isEqualTo(TaskHold.STRETCH_MAX * QUIET_NANOS);
+    long end = START + TaskHold.STRETCH_MAX * HOLD_NANOS_MAX;
+    hold.served(BURST_SEGMENTS, end - 1);
+    assertThat(hold.leftNanos(end - 1)).isEqualTo(1);
+
+    hold.queueEmpty(end);
+    hold.fenced(BURST_SEGMENTS, end);
+    assertThat(hold.leftNanos(end)).isEqualTo(QUIET_NANOS);
   }
 
   @Test
   void endlessBurstsHoldTasksAgainOnlyAfterTheQueueHasDrained() {
-    long longest = TaskHold.STRETCH_MAX * HOLD_NANOS_MAX;
-    for (long passed = 0; passed < 2 * longest; passed += QUIET_NANOS / 2) {
+    for (long passed = 0; passed < 2 * HOLD_NANOS_MAX; passed += QUIET_NANOS / 2) {
       hold.served(BURST_SEGMENTS, START + passed);
-      assertThat(hold.leftNanos(START + passed) > 0).isEqualTo(passed < longest);
+      assertThat(hold.leftNanos(START + passed) > 0).isEqualTo(passed < HOLD_NANOS_MAX);
     }
-    long now = START + 2 * longest;
+    long now = START + 2 * HOLD_NANOS_MAX;
     hold.queueEmpty(now);
     hold.served(BURST_SEGMENTS, now);
     assertThat(hold.leftNanos(now)).isEqualTo(QUIET_NANOS);
