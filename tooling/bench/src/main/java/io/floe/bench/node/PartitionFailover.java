@@ -47,7 +47,7 @@ final class PartitionFailover {
   private static final int AFTERWARDS_SECONDS = 15;
 
   private static final String WAIT = "longest wait, s";
-  private static final String CPU = "survivors' CPU ms for each moved leader";
+  private static final String CPU = "survivors' CPU ms a leader";
 
   private final BenchContext context;
   private final RoundLog log;
@@ -143,7 +143,7 @@ final class PartitionFailover {
       add(title, cluster, "moved leaders", moved);
       add(title, cluster, CPU, (double) during.all().toMillis() / moved);
       add(title, cluster, "JIT % of that", during.compilingPercent());
-      add(title, cluster, CPU + ", with the aftermath", (double) inAll.all().toMillis() / moved);
+      add(title, cluster, "the same, with the aftermath", (double) inAll.all().toMillis() / moved);
       return otherPercent;
     }
   }
