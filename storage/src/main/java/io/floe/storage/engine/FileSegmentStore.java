@@ -67,9 +67,9 @@ final class FileSegmentStore implements SegmentStore {
       StoreOpener.Recovered state)
       throws StoreException, IOException {
     this.directory = directory;
-    layout = directory.layout;
-    incarnation = state.meta().incarnation();
-    owner = state.meta().owner();
+    layout = state.volume().layout();
+    incarnation = state.volume().meta().incarnation();
+    owner = state.volume().meta().owner();
     indexIntervalBytes = settings.indexIntervalBytes();
     held = state.held();
     recovered = state.unsealed();
@@ -80,6 +80,11 @@ final class FileSegmentStore implements SegmentStore {
         .addKeyValue("segments", held.count())
         .addKeyValue("unsealed", recovered.size())
         .log("store is open");
+    if (layout.isJournalElsewhere() && !state.journal().isOnOtherDevice()) {
+      LOG.atWarn()
+          .addKeyValue("path", layout.journalDirectory())
+          .log("floe.store.journal-dir is on the device of the segments; is its volume mounted?");
+    }
   }
 
   @Override
@@ -163,7 +168,7 @@ final class FileSegmentStore implements SegmentStore {
     return parts.maintenance.computeFirst(
         () -> {
           List<FenceAnswer> answers = parts.fencing.fence(all, owner);
-          parts.maintenance.served(all.size());
+          parts.maintenance.fenced(all.size());
           return answers;
         });
   }
@@ -296,16 +301,31 @@ final class FileSegmentStore implements SegmentStore {
   }
 
   @Override
+  public Path journalDirectory() {
+    return layout.journalDirectory();
+  }
+
+  @Override
+  public boolean isProbeOverdue() {
+    return parts.isProbeOverdue();
+  }
+
+  @Override
   public SegmentReads reads() {
     return parts.reader;
   }
 
   @Override
   public void close() {
+    close(false);
+  }
+
+  /// @param isRemoved whether the directory is empty and leaves the store, with its journal
+  void close(boolean isRemoved) {
     if (isClosed) {
       return;
     }
     isClosed = true;
-    parts.stop();
+    parts.stop(isRemoved);
   }
 }

@@ -30,6 +30,23 @@ class TaskHoldTest {
   }
 
   @Test
+  void aLargeFailoverMayHaveLongerGapsAndLastLonger() {
+    hold.fenced(TaskHold.LARGE_SEGMENTS, START);
+    assertThat(hold.leftNanos(START)).isEqualTo(QUIET_NANOS);
+    hold.fenced(TaskHold.LARGE_SEGMENTS, START);
+    assertThat(hold.leftNanos(START)).isEqualTo(2 * QUIET_NANOS);
+    hold.fenced(100_000, START);
+    assertThat(hold.leftNanos(START)).isEqualTo(TaskHold.STRETCH_MAX * QUIET_NANOS);
+    long end = START + TaskHold.STRETCH_MAX * HOLD_NANOS_MAX;
+    hold.served(BURST_SEGMENTS, end - 1);
+    assertThat(hold.leftNanos(end - 1)).isEqualTo(1);
+
+    hold.queueEmpty(end);
+    hold.fenced(BURST_SEGMENTS, end);
+    assertThat(hold.leftNanos(end)).isEqualTo(QUIET_NANOS);
+  }
+
+  @Test
   void endlessBurstsHoldTasksAgainOnlyAfterTheQueueHasDrained() {
     for (long passed = 0; passed < 2 * HOLD_NANOS_MAX; passed += QUIET_NANOS / 2) {
       hold.served(BURST_SEGMENTS, START + passed);
