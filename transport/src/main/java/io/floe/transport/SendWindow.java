@@ -233,8 +233,11 @@ final class SendWindow {
     }
 
     long allowedBytes = isLimited(lane) ? repeatBytesMax() : length;
-    if (repeatedBytes >= length || allowedBytes == 0) {
+    // Also for a part of the gap: its rest may be a term's padding, for which nothing is sent.
+    if (repeatedBytes > 0 || allowedBytes == 0) {
       awaitMarker(nowNanos);
+    }
+    if (repeatedBytes >= length || allowedBytes == 0) {
       return null;
     }
     return stream.repeat(

@@ -67,6 +67,21 @@ class SendWindowTest {
     assertThat(nak(0, DATAGRAM)).isEqualTo(new Range(0, DATAGRAM));
   }
 
+  /// A gap includes a term's padding, of which only the header is sent.
+  @Test
+  void replacesTheLostMarkerOfARetransmissionThatIsShorterThanItsGap() {
+    Range gap = new Range(64, 4_096);
+    assertThat(window.onNak(Lane.CONTROL, 8, 0, 64, 4_096, nowNanos)).isEqualTo(gap);
+    window.onRepeated(8, 64, 32);
+    assertThat(window.pollMarker(nowNanos)).as("lost").isNotEqualTo(SendWindow.NO_MARKER);
+
+    nowNanos += 200 * MILLI;
+    var _ = window.onNak(Lane.CONTROL, 8, 0, 64, 4_096, nowNanos);
+    poll();
+    answerAfter(MILLI);
+    assertThat(window.onNak(Lane.CONTROL, 8, 0, 64, 4_096, nowNanos)).isEqualTo(gap);
+  }
+
   @Test
   void repeatsALongGapInPartsAndItsLostStartFirst() {
     fill();
