@@ -1,6 +1,5 @@
 package io.floe.actors.replication;
 
-import io.floe.consensus.replication.core.ReplicaProducers;
 import io.floe.consensus.replication.core.replica.ReplicaCore;
 import io.floe.consensus.replication.core.replica.ReplicaEffects;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
@@ -127,7 +126,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     shared.plane().registerReplica(segment.id(), inbox);
   }
 
-  /// @param predecessor see [ReplicaProducers#predecessor]
+  /// @param predecessor see `ReplicaProducers.predecessor`
   /// @param start the state of the replica in the store
   /// @param isSyncedLater whether a new replica acknowledges records once they are written, before
   ///   the sync; an existing replica keeps the mode with which it was created
