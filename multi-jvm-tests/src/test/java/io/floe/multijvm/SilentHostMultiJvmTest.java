@@ -47,6 +47,14 @@ final class SilentHostMultiJvmTest {
         fixture.onLoopback(
             ClusterOptions.of(3).with("floe.gateway.silent-node-action", "rebootstrap"));
     var _ = cluster.form(3);
+    // Only the end of a data session shows that a node is silent, and nodes are ready before that.
+    for (int survivor : List.of(1, 2)) {
+      Waits.await()
+          .untilAsserted(
+              () ->
+                  assertThat(Files.readString(cluster.log(survivor)))
+                      .containsPattern("Session with .* peer=3"));
+    }
     createTopic(cluster.kafka(1));
     try (ServiceProxy service = new ServiceProxy()) {
       // The clients' first connections lead to the node that will be lost.
