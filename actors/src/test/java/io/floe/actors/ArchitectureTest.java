@@ -17,6 +17,10 @@ class ArchitectureTest {
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .importPackages("io.floe.actors", "io.floe.journal");
 
+  /// Actors of which a failover starts thousands. Naming the context's log walks the stack.
+  private static final String WITH_STATIC_LOG =
+      ".*\\.(PartitionRouter|SegmentWriter|SegmentReplica)(\\$.*)?";
+
   /// What it says when an event arrives may be older than the event: see `ClusterMembers`.
   @Test
   void nobodyAsksPekkoForTheStateOfItsCluster() {
@@ -43,8 +47,16 @@ class ArchitectureTest {
     classes()
         .that()
         .areAssignableTo(AbstractMatchingBehavior.class)
+        .and()
+        .haveNameNotMatching(WITH_STATIC_LOG)
         .should()
         .callMethod(ActorContext.class, "setLoggerName", Class.class)
+        .check(CLASSES);
+    noClasses()
+        .that()
+        .haveNameMatching(WITH_STATIC_LOG)
+        .should()
+        .callMethod(ActorContext.class, "getLog")
         .check(CLASSES);
   }
 }
