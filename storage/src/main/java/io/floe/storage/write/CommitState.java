@@ -65,6 +65,9 @@ final class CommitState {
 
   private long recordedNanos;
 
+  /// Whether a caller relies on a last block that has no image yet.
+  private volatile boolean isSettled;
+
   // The running commit group. It may put a base record, which has the last block at `groupStart`,
   // and then a record of the bytes up to `groupEnd`.
   private @Nullable SegmentEnd groupEnd;
@@ -110,6 +113,11 @@ final class CommitState {
   /// Whether the data file depends on the journal: it lacks bytes, or is not synced.
   boolean isDirty() {
     return fileSynced.position() < furthest().position();
+  }
+
+  /// A caller waits for what is durable to survive a power loss, so the next image is synced.
+  void settle() {
+    isSettled = imaged.position() < durable.position();
   }
 
   /// Whether durable bytes are neither in the journal nor synced in the file.
@@ -214,7 +222,7 @@ final class CommitState {
         imaged.position() < durable.position()
             && hasImage
             && groupStart.position() == durable.position()
-            && nowNanos - recordedNanos > IMAGE_DELAY_NANOS;
+            && (isSettled || nowNanos - recordedNanos > IMAGE_DELAY_NANOS);
     return spec.isSyncedLater()
         && hasLastBlockIn(generation)
         && !isImageLate
@@ -270,6 +278,7 @@ final class CommitState {
     durable = Objects.requireNonNull(groupEnd);
     if (hasImage) {
       imaged = durable;
+      isSettled = false;
     }
     recordedNanos = nowNanos;
     groupEnd = null;

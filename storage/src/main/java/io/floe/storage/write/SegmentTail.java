@@ -305,6 +305,7 @@ public final class SegmentTail implements OpenSegment {
     }
     boolean hasUnsyncedWrites;
     synchronized (this) {
+      commits.settle();
       hasUnsyncedWrites = commits.hasUnsyncedWrites();
     }
     return hasUnsyncedWrites

@@ -122,6 +122,16 @@ class CommitStateTest {
   }
 
   @Test
+  void anImageOfSettledBytesIsSyncedAtOnce() {
+    var _ = stream();
+    state.settle();
+    syncFile();
+    assertThat(append(BATCH)).isTrue();
+    state.beginGroup(end, GENERATION);
+    assertThat(state.mayBeSyncedLater(GENERATION, 0)).isFalse();
+  }
+
+  @Test
   void anEndIsSafeOnlyOnceItsImageIsSynced() {
     var _ = stream();
     state.journalSynced();

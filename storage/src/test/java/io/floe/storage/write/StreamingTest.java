@@ -129,7 +129,6 @@ class StreamingTest {
       TestLog log = openBusy(store);
       log.appendOneByOne(5, BATCH);
       log.segment().settle().toCompletableFuture().get(60, TimeUnit.SECONDS);
-      Thread.sleep(TimeUnit.NANOSECONDS.toMillis(CommitState.IMAGE_DELAY_NANOS) + 1);
       log.appendOneByOne(1, nextBytes);
       log.appendOneByOne(1, BATCH);
       io.cutPower();
