@@ -58,9 +58,6 @@ final class FollowerLink implements FollowerEffects {
 
   private boolean mustReadAgain;
 
-  /// When the transport last took a frame.
-  private long offeredNanos = System.nanoTime();
-
   /// Of the latest leadership check, or 0 once the follower has answered it.
   private long unansweredNonce;
 
@@ -141,16 +138,18 @@ final class FollowerLink implements FollowerEffects {
     }
   }
 
+  void tick(long now) {
+    nowNanos = now;
+    if (mustReadAgain && now - readAgainNanos >= 0) {
+      mustReadAgain = false;
+      echoes.add(new FollowerEvent.Writable());
+    }
+    step(new FollowerEvent.Tick(now, sender.isWaiting() ? plane.inTransitNanos(node()) : 0));
+  }
+
   void step(FollowerEvent event) {
     if (event instanceof FollowerEvent.HighWatermarkAdvanced advanced) {
       highWatermark = advanced.highWatermark();
-    }
-    if (event instanceof FollowerEvent.Tick tick) {
-      nowNanos = tick.nowNanos();
-      if (mustReadAgain && nowNanos - readAgainNanos >= 0) {
-        mustReadAgain = false;
-        echoes.add(new FollowerEvent.Writable());
-      }
     }
     sender.step(event, this);
     FollowerEvent echo;
@@ -185,9 +184,7 @@ final class FollowerLink implements FollowerEffects {
   /// it came first the sender would wait for it for ever.
   private void offered(Consumer<FollowerEvent> sender, FollowerEvent event) {
     sender.accept(event);
-    if (event instanceof FollowerEvent.Sent) {
-      offeredNanos = System.nanoTime();
-    } else if (event instanceof FollowerEvent.NotSent) {
+    if (event instanceof FollowerEvent.NotSent) {
       plane.whenWritable(
           node(),
           StreamKind.DATA,
@@ -262,11 +259,6 @@ final class FollowerLink implements FollowerEffects {
 
   @Override
   public void askStatus() {
-    // The request overtakes frames that a full link delays, and the sender would take them for
-    // lost.
-    if (sender.isReplicating() && System.nanoTime() - offeredNanos < plane.inTransitNanos(node())) {
-      return;
-    }
     plane.send(node(), new ReplicationMessage.AskStatus(record.id(), record.epoch()));
   }
 

@@ -185,7 +185,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     }
     long now = System.nanoTime();
     for (FollowerLink follower : followers) {
-      follower.step(new FollowerEvent.Tick(now));
+      follower.tick(now);
     }
     plane.registerWriter(record.id(), inbox);
     alarm =
@@ -320,7 +320,9 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
       onFailed(new StoreException(StoreException.Category.FAILED, message), now);
       return;
     }
-    toFollowers(new FollowerEvent.Tick(now));
+    for (FollowerLink follower : followers) {
+      follower.tick(now);
+    }
     rolls.tick(now);
   }
 

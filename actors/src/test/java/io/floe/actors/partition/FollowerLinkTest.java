@@ -103,35 +103,28 @@ class FollowerLinkTest {
               plane,
               fake(OpenSegment.class, (_, _) -> 0L),
               fake(SegmentReads.class, (_, _) -> null));
+      link.tick(System.nanoTime() - resendNanos);
       link.step(new FollowerEvent.SessionOpened());
       var _ = peer.next(ReplicationMessage.AskStatus.class);
       link.step(
           new FollowerEvent.StatusTold(
               new ReplicationMessage.Status(
                   SEGMENT, OTHER.replica().incarnation(), 1, 0, 0, 0, true)));
-      long beforeNanos = System.nanoTime();
-      Waits.await()
-          .until(
-              () ->
-                  System.nanoTime() - plane.inTransitNanos(OTHER.id())
-                      > beforeNanos + resendNanos / 100);
 
       Runnable release = peer.blockData();
       link.receive(
           new SegmentWriterCommand.FrameOffered(OTHER.id(), new FollowerEvent.Sent(0, 10, 1_000)));
-      link.step(new FollowerEvent.Tick(resendNanos));
+      Waits.await().until(() -> plane.inTransitNanos(OTHER.id()) >= resendNanos / 2);
+      long offeredNanos = System.nanoTime();
+      link.tick(offeredNanos);
       link.checkLeadership(1);
       release.run();
       assertThat(peer.next(ReplicationMessage.OfSegment.class))
           .isInstanceOf(ReplicationMessage.LeadershipCheck.class);
 
-      long offeredNanos = System.nanoTime();
       Waits.await()
-          .until(
-              () ->
-                  System.nanoTime() - plane.inTransitNanos(OTHER.id())
-                      > offeredNanos + resendNanos / 100);
-      link.step(new FollowerEvent.Tick(2 * resendNanos));
+          .until(() -> System.nanoTime() - plane.inTransitNanos(OTHER.id()) > offeredNanos);
+      link.tick(System.nanoTime() + resendNanos);
       assertThat(peer.next(ReplicationMessage.AskStatus.class).segment()).isEqualTo(SEGMENT);
     }
   }
@@ -149,7 +142,7 @@ class FollowerLinkTest {
             });
     try (DataPlane plane = ReplicationRig.plane(dir)) {
       FollowerLink link = link(plane, segment, file);
-      link.step(new FollowerEvent.Tick(0));
+      link.tick(0);
       link.step(new FollowerEvent.SessionOpened());
       link.step(
           new FollowerEvent.StatusTold(
@@ -159,10 +152,10 @@ class FollowerLinkTest {
       settle(link);
       assertThat(reads).isEqualTo(1);
       assertThat(damaged).containsExactly(SEGMENT);
-      link.step(new FollowerEvent.Tick(FollowerSettings.DEFAULT.resendNanos() - 1));
+      link.tick(FollowerSettings.DEFAULT.resendNanos() - 1);
       settle(link);
       assertThat(reads).isEqualTo(1);
-      link.step(new FollowerEvent.Tick(FollowerSettings.DEFAULT.resendNanos()));
+      link.tick(FollowerSettings.DEFAULT.resendNanos());
       settle(link);
       assertThat(reads).isEqualTo(2);
     }

@@ -23,6 +23,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Replaces a lost journal with one in which each unsealed segment ends after the valid batches at
 /// the start of its file. What only the lost journal had is gone without a trace, so this is only
@@ -30,6 +32,8 @@ import java.util.stream.Stream;
 ///
 /// Thread-safety: the thread that opens the store.
 public final class JournalRebuild {
+  private static final Logger LOG = LoggerFactory.getLogger(JournalRebuild.class);
+
   private final StoreLayout layout;
   private final Disk disk;
   private final MemorySegment window =
@@ -113,9 +117,33 @@ public final class JournalRebuild {
       while (!scan.isAtLimit() && scan.next() == SegmentScan.Finding.VALID) {
         // Advances the scan over the valid batches.
       }
-      return new SegmentEnd(scan.offset(), scan.position(), scan.digest());
+      SegmentEnd end = new SegmentEnd(scan.offset(), scan.position(), scan.digest());
+      reportBatchesBehind(spec, scan);
+      return end;
     } finally {
       disk.io().close(file);
+    }
+  }
+
+  /// The chain digest cannot be continued over a gap, so valid batches behind one are dropped.
+  private static void reportBatchesBehind(SegmentSpec spec, SegmentScan scan)
+      throws StoreException, IOException {
+    long endOffset = scan.offset();
+    int batches = 0;
+    while (scan.skipDamage(Long.MAX_VALUE - 1)) {
+      while (!scan.isAtLimit() && scan.next() == SegmentScan.Finding.VALID) {
+        batches++;
+      }
+    }
+    if (batches > 0) {
+      LOG.atError()
+          .addKeyValue("segment", spec.id())
+          .addKeyValue("offset", endOffset)
+          .log(
+              "the journal is lost and the segment is damaged: this replica ends here, without {}"
+                  + " valid batches up to offset {}",
+              batches,
+              scan.offset());
     }
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.model.SegmentId;
+import io.floe.model.batch.BatchHeader;
 import io.floe.storage.JournalFormat;
 import io.floe.storage.MemoryDirectory;
 import io.floe.storage.RecoveredSegment;
@@ -416,6 +417,25 @@ class JournalVolumeTest {
       assertThat(store.recovered().getFirst().damaged()).isEmpty();
       assertWhole(store, 1);
     }
+  }
+
+  @Test
+  void aRebuildReportsTheValidBatchesThatItDropsBehindDamage() throws Exception {
+    try (SegmentStore store = open("a")) {
+      write(store, 1);
+    }
+    delete("a");
+    Files.delete(root.resolve("data/journal.link"));
+    Path log = new StoreLayout(root.resolve("data")).log(new SegmentId(1));
+    byte[] bytes = Files.readAllBytes(log);
+    bytes[BatchHeader.SIZE_BYTES] ^= 1;
+    Files.write(log, bytes);
+    TestLogging.forget();
+
+    SegmentStores.openAcceptingLoss(settings("data")).close();
+
+    assertThat(TestLogging.logged())
+        .contains("without 2 valid batches up to offset " + TestDisks.END);
   }
 
   @Test

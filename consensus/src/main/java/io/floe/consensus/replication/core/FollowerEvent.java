@@ -42,5 +42,6 @@ public sealed interface FollowerEvent {
   /// The writer's high watermark moved.
   record HighWatermarkAdvanced(long highWatermark) implements FollowerEvent {}
 
-  record Tick(long nowNanos) implements FollowerEvent {}
+  /// @param inTransitNanos frames that are younger than this may not have left this node yet
+  record Tick(long nowNanos, long inTransitNanos) implements FollowerEvent {}
 }

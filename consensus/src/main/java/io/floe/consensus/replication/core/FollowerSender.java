@@ -72,6 +72,12 @@ public final class FollowerSender {
   private long silentSinceNanos;
   private long sentNanos;
 
+  private boolean hasSentSinceTick;
+
+  /// The time of the first tick after the last frame. Ticks are rare while nothing is outstanding,
+  /// so the tick before it may be much older than the frame.
+  private long lastFrameNanos;
+
   public FollowerSender(
       SegmentId segment, long baseOffset, ReplicaId follower, FollowerSettings settings) {
     this.segment = segment;
@@ -116,12 +122,6 @@ public final class FollowerSender {
     return isSessionOpen && !isFenced && (!isStatusKnown || !isReady || ackedEnd < nextOffset);
   }
 
-  /// Whether the follower accepts frames as far as is known, so that a status request would only
-  /// look for lost ones.
-  public boolean isReplicating() {
-    return isStatusKnown && isReady;
-  }
-
   /// Handles one event and emits its effects.
   public void step(FollowerEvent event, FollowerEffects effects) {
     if (isStepping) {
@@ -146,7 +146,7 @@ public final class FollowerSender {
         highWatermark = Math.max(highWatermark, e.highWatermark());
         highWatermarkRepeats = 0;
       }
-      case FollowerEvent.Tick e -> tick(e.nowNanos(), effects);
+      case FollowerEvent.Tick e -> tick(e.nowNanos(), e.inTransitNanos(), effects);
     }
     sendNext(effects);
     isStepping = false;
@@ -204,6 +204,7 @@ public final class FollowerSender {
 
   private void sent(FollowerEvent.Sent event) {
     isSending = false;
+    hasSentSinceTick = true;
     sentNanos = nowNanos;
     sentHighWatermark = Math.max(sentHighWatermark, highWatermark);
     // The offsets differ if the next offset was reset while the frame was being read.
@@ -338,18 +339,32 @@ public final class FollowerSender {
     effects.fenced(attempt);
   }
 
-  private void tick(long now, FollowerEffects effects) {
+  private void tick(long now, long inTransitNanos, FollowerEffects effects) {
     nowNanos = now;
+    if (hasSentSinceTick) {
+      hasSentSinceTick = false;
+      lastFrameNanos = now;
+    }
     if (!isSessionOpen || isFenced) {
       return;
     }
-    if (isWaiting() && now - silentSinceNanos >= settings.resendNanos()) {
+    boolean isOverdue = isWaiting() && now - silentSinceNanos >= settings.resendNanos();
+    if (isOverdue && !hasDelayedFrames(inTransitNanos)) {
       requestStatus(effects);
     }
     if (isStatusKnown && !isSending) {
       sendHighWatermarkIfDue(now, effects);
     }
     updateUnready(effects);
+  }
+
+  /// Whether a full link holds frames for so long that two status requests could overtake them, and
+  /// they would be taken for lost.
+  private boolean hasDelayedFrames(long inTransitNanos) {
+    return isStatusKnown
+        && isReady
+        && inTransitNanos >= settings.resendNanos() / 2
+        && nowNanos - lastFrameNanos < inTransitNanos;
   }
 
   /// Sends the high watermark, and repeats it with exponential backoff because the follower does

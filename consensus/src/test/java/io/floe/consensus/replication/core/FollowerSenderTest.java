@@ -90,6 +90,10 @@ class FollowerSenderTest {
     return new Nacked(new Nack(SEGMENT, STORE, 1, acceptedEnd, reason));
   }
 
+  private static Tick tick(long nowNanos) {
+    return new Tick(nowNanos, 0);
+  }
+
   private static Acked ack(long end) {
     return new Acked(STORE, 1, end);
   }
@@ -115,8 +119,35 @@ class FollowerSenderTest {
     assertThat(sender.isWaiting()).isFalse();
     assertThat(sender.hasUntoldHighWatermark()).isTrue();
 
-    assertThat(step(new FollowerEvent.Tick(20 * MILLIS))).containsExactly("hw 11");
+    assertThat(step(tick(20 * MILLIS))).containsExactly("hw 11");
     assertThat(sender.hasUntoldHighWatermark()).isFalse();
+  }
+
+  @Test
+  void asksForNoStatusWhileItsLastFrameMayBeInTransit() {
+    connect();
+    step(new Appended(11, 50));
+    step(new FollowerEvent.Sent(10, 11, 50));
+    assertThat(step(new Tick(1_000 * MILLIS, 50 * MILLIS))).doesNotContain("ask");
+    assertThat(step(new Tick(1_500 * MILLIS, 501 * MILLIS))).doesNotContain("ask");
+    assertThat(step(new Tick(1_600 * MILLIS, 600 * MILLIS))).contains("ask");
+  }
+
+  @Test
+  void findsALostFrameOnAFastLinkAlthoughMoreKeepFollowing() {
+    connect();
+    step(new Appended(11, 50));
+    step(new FollowerEvent.Sent(10, 11, 50));
+    assertThat(step(new Tick(100 * MILLIS, 5 * MILLIS))).contains("ask");
+  }
+
+  @Test
+  void asksAFollowerThatIsNotReadyAlthoughFramesAreInTransit() {
+    connect();
+    step(new Appended(11, 50));
+    step(new FollowerEvent.Sent(10, 11, 50));
+    step(new StatusTold(new Status(SEGMENT, STORE, 1, 10, 10, 0, false)));
+    assertThat(step(new Tick(100 * MILLIS, 1_000 * MILLIS))).contains("ask");
   }
 
   @Test
@@ -194,14 +225,14 @@ class FollowerSenderTest {
   @Test
   void asksAgainWhenNothingIsHeard() {
     connect();
-    step(new Tick(MILLIS));
+    step(tick(MILLIS));
     step(new Appended(20, 100));
     step(new Sent(10, 20, 100));
-    assertThat(step(new Tick(90 * MILLIS))).doesNotContain("ask");
-    assertThat(step(new Tick(110 * MILLIS))).contains("ask");
-    assertThat(step(new Tick(150 * MILLIS))).doesNotContain("ask");
+    assertThat(step(tick(90 * MILLIS))).doesNotContain("ask");
+    assertThat(step(tick(110 * MILLIS))).contains("ask");
+    assertThat(step(tick(150 * MILLIS))).doesNotContain("ask");
     assertThat(step(status(1, 10, 10))).as("the frame may still be queued").isEmpty();
-    assertThat(step(new Tick(260 * MILLIS))).contains("ask");
+    assertThat(step(tick(260 * MILLIS))).contains("ask");
     assertThat(step(status(1, 10, 10))).containsExactly("send from 10 at most 100");
   }
 
@@ -269,24 +300,24 @@ class FollowerSenderTest {
   @Test
   void tellsTheHighWatermarkWhenIdleAndEverMoreRarely() {
     connect();
-    step(new Tick(MILLIS));
+    step(tick(MILLIS));
     step(new HighWatermarkAdvanced(20));
-    assertThat(step(new Tick(20 * MILLIS))).containsExactly("hw 20");
-    assertThat(step(new Tick(60 * MILLIS))).isEmpty();
-    assertThat(step(new Tick(130 * MILLIS))).containsExactly("hw 20");
-    assertThat(step(new Tick(240 * MILLIS))).isEmpty();
-    assertThat(step(new Tick(340 * MILLIS))).containsExactly("hw 20");
+    assertThat(step(tick(20 * MILLIS))).containsExactly("hw 20");
+    assertThat(step(tick(60 * MILLIS))).isEmpty();
+    assertThat(step(tick(130 * MILLIS))).containsExactly("hw 20");
+    assertThat(step(tick(240 * MILLIS))).isEmpty();
+    assertThat(step(tick(340 * MILLIS))).containsExactly("hw 20");
   }
 
   @Test
   void aFrameCarriesTheHighWatermarkToo() {
     connect();
-    step(new Tick(MILLIS));
+    step(tick(MILLIS));
     step(new HighWatermarkAdvanced(20));
     step(new Appended(30, 100));
     step(new Sent(10, 30, 100));
     step(ack(30));
-    assertThat(step(new Tick(20 * MILLIS))).isEmpty();
+    assertThat(step(tick(20 * MILLIS))).isEmpty();
   }
 
   @Test
@@ -294,7 +325,7 @@ class FollowerSenderTest {
     connect();
     assertThat(step(new FencedTold(new Fenced(SEGMENT, STORE, 4)))).containsExactly("fenced 4");
     assertThat(step(new Appended(20, 100))).isEmpty();
-    assertThat(step(new Tick(1_000 * MILLIS))).isEmpty();
+    assertThat(step(tick(1_000 * MILLIS))).isEmpty();
   }
 
   @Test
@@ -322,12 +353,12 @@ class FollowerSenderTest {
   @Test
   void aFollowerThatIsNotReadyIsAskedAfterAWhile() {
     connect();
-    step(new Tick(MILLIS));
+    step(tick(MILLIS));
     step(new Appended(20, 100));
     step(new Sent(10, 20, 100));
     assertThat(step(nack(10, Nack.Reason.NO_ROOM))).isEmpty();
     assertThat(step(new Appended(30, 200))).isEmpty();
-    assertThat(step(new Tick(150 * MILLIS))).contains("ask");
+    assertThat(step(tick(150 * MILLIS))).contains("ask");
     assertThat(step(status(1, 10, 10))).contains("send from 10 at most 100");
   }
 
@@ -339,40 +370,40 @@ class FollowerSenderTest {
   @Test
   void aFollowerThatTakesNothingForLongIsLeftBehind() {
     connect();
-    step(new Tick(MILLIS));
+    step(tick(MILLIS));
     step(new Appended(20, 100));
     assertThat(step(unready(1))).isEmpty();
-    assertThat(step(new Tick(2 * MILLIS))).doesNotContain("lagging true");
-    assertThat(step(new Tick(1_900 * MILLIS))).doesNotContain("lagging true");
+    assertThat(step(tick(2 * MILLIS))).doesNotContain("lagging true");
+    assertThat(step(tick(1_900 * MILLIS))).doesNotContain("lagging true");
     assertThat(step(unready(1))).doesNotContain("lagging true");
-    assertThat(step(new Tick(2_003 * MILLIS))).contains("lagging true");
+    assertThat(step(tick(2_003 * MILLIS))).contains("lagging true");
     assertThat(sender.isLagging()).isTrue();
     step(status(2, 10, 10));
-    assertThat(step(new Tick(2_004 * MILLIS))).contains("lagging false");
+    assertThat(step(tick(2_004 * MILLIS))).contains("lagging false");
   }
 
   @Test
   void aFollowerThatTakesNothingForAMomentIsNotLeftBehind() {
     connect();
     step(new Appended(20, 100));
-    step(new Tick(MILLIS));
+    step(tick(MILLIS));
     step(unready(1));
-    step(new Tick(2 * MILLIS));
+    step(tick(2 * MILLIS));
     step(status(1, 10, 10));
-    step(new Tick(3 * MILLIS));
+    step(tick(3 * MILLIS));
     step(unready(1));
-    assertThat(step(new Tick(2_002 * MILLIS))).doesNotContain("lagging true");
+    assertThat(step(tick(2_002 * MILLIS))).doesNotContain("lagging true");
   }
 
   /// A full disk is not the copy's fault, and would be no better for the next segment.
   @Test
   void aFollowerWithoutRoomIsNotLeftBehindForThat() {
     connect();
-    step(new Tick(MILLIS));
+    step(tick(MILLIS));
     step(new Appended(20, 100));
     step(nack(10, Nack.Reason.NO_ROOM));
     for (int i = 1; i < 100; i++) {
-      assertThat(step(new Tick(i * 100L * MILLIS))).doesNotContain("lagging true");
+      assertThat(step(tick(i * 100L * MILLIS))).doesNotContain("lagging true");
       step(nack(10, Nack.Reason.NO_ROOM));
     }
   }

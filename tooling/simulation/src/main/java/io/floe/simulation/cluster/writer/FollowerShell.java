@@ -30,6 +30,11 @@ final class FollowerShell implements FollowerEffects {
   /// What it had acked before it rejoined with less; -1 when it did not.
   long endBeforeRejoining = -1;
 
+  /// How long the frames behind a full channel are reported as in transit.
+  private final long backlogNanos;
+
+  private long backlogEndNanos;
+
   FollowerShell(WriterShell writer, int index) {
     this.writer = writer;
     node = writer.node;
@@ -40,6 +45,11 @@ final class FollowerShell implements FollowerEffects {
     FollowerSettings settings =
         node.hasProductionSettings() ? FollowerSettings.DEFAULT : WriterShell.FOLLOWERS;
     core = new FollowerSender(segment.id(), segment.baseOffset(), follower, settings);
+    backlogNanos = 3 * settings.resendNanos();
+  }
+
+  void tick(long nowNanos) {
+    step(new FollowerEvent.Tick(nowNanos, world.nowNanos() < backlogEndNanos ? backlogNanos : 0));
   }
 
   void step(FollowerEvent event) {
@@ -54,6 +64,7 @@ final class FollowerShell implements FollowerEffects {
   private void offer(long fromOffset, int maxBytes) {
     if (world.strikes(80)) {
       world.count(ClusterFault.CHANNEL_FULL);
+      backlogEndNanos = world.nowNanos() + backlogNanos;
       step(new FollowerEvent.NotSent());
       world.soon(5 * World.MILLISECOND, node.inThisLife(() -> step(new FollowerEvent.Writable())));
       return;

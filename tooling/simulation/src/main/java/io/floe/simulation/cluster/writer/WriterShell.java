@@ -290,7 +290,7 @@ public final class WriterShell implements WriterEffects {
       world.after(1, node.inThisLife(() -> node.crash(false)));
       return;
     }
-    senders.values().forEach(sender -> sender.step(new FollowerEvent.Tick(nowNanos)));
+    senders.values().forEach(sender -> sender.tick(nowNanos));
     rolls.tick(nowNanos);
     afterEvent();
     checks.ticked(core, file.sizeBytes() >= settings.segmentBytes());
