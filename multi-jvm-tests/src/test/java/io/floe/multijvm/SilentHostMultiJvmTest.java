@@ -6,6 +6,8 @@ import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.net.ServiceProxy;
 import io.floe.testsupport.Waits;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -21,9 +24,15 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.ClusterResource;
+import org.apache.kafka.common.ClusterResourceListener;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.IntegerDeserializer;
 import org.apache.kafka.common.serialization.IntegerSerializer;
+import org.apache.kafka.common.serialization.Serializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -41,6 +50,53 @@ final class SilentHostMultiJvmTest {
       IntStream.range(0, PARTITIONS).<List<Integer>>mapToObj(_ -> new ArrayList<>()).toList();
   private int rounds;
 
+  /// One client's way into the cluster. A node closes the bootstrap connection after its use, and
+  /// the client then asks any node for metadata. No survivor can free a client whose request for
+  /// metadata went to the frozen node, so the test waits for that response first.
+  ///
+  /// Clients report each metadata response to their serializers. The records have no keys.
+  private static final class Bootstrap
+      implements Serializer<Integer>, Deserializer<Integer>, ClusterResourceListener {
+    final ServiceProxy service = new ServiceProxy();
+    volatile Supplier<Map<MetricName, ? extends Metric>> metrics = Map::of;
+    volatile boolean isOver;
+
+    Bootstrap() throws IOException {}
+
+    @Override
+    public void onUpdate(ClusterResource cluster) {
+      isOver =
+          service.connections() == 0 && metrics.get().values().stream().anyMatch(this::isClose);
+    }
+
+    private boolean isClose(Metric metric) {
+      return metric.metricName().name().equals("connection-close-total")
+          && (double) metric.metricValue() > 0;
+    }
+
+    @Override
+    public void configure(Map<String, ?> configs, boolean isKey) {}
+
+    @Override
+    public byte[] serialize(String topic, Integer key) {
+      return null;
+    }
+
+    @Override
+    public Integer deserialize(String topic, byte[] key) {
+      return null;
+    }
+
+    @Override
+    public void close() {
+      try {
+        service.close();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
   @Test
   void theSurvivorsFreeAProducerAndAConsumer() throws Exception {
     TestCluster cluster =
@@ -56,37 +112,43 @@ final class SilentHostMultiJvmTest {
                       .containsPattern("Session with .* peer=3"));
     }
     createTopic(cluster.kafka(1));
-    try (ServiceProxy service = new ServiceProxy()) {
+    try (Bootstrap ofProducer = new Bootstrap();
+        Bootstrap ofConsumer = new Bootstrap()) {
       // The clients' first connections lead to the node that will be lost.
-      service.add(cluster.kafka(3));
+      List<ServiceProxy> services = List.of(ofProducer.service, ofConsumer.service);
+      services.forEach(service -> service.add(cluster.kafka(3)));
       var producer =
           new KafkaProducer<>(
               Map.of(
                   "bootstrap.servers",
-                  service.address(),
+                  ofProducer.service.address(),
                   "request.timeout.ms",
                   HOUR_MILLIS,
                   "delivery.timeout.ms",
                   2 * HOUR_MILLIS),
-              new IntegerSerializer(),
+              ofProducer,
               new IntegerSerializer());
+      ofProducer.metrics = producer::metrics;
       var consumer =
           new KafkaConsumer<>(
               Map.of(
                   "bootstrap.servers",
-                  service.address(),
+                  ofConsumer.service.address(),
                   "request.timeout.ms",
                   HOUR_MILLIS,
                   "auto.offset.reset",
                   "earliest"),
-              new IntegerDeserializer(),
+              ofConsumer,
               new IntegerDeserializer());
+      ofConsumer.metrics = consumer::metrics;
       try {
         consumer.assign(
             IntStream.range(0, PARTITIONS).mapToObj(i -> new TopicPartition("t", i)).toList());
-        runUntilRead(producer, consumer, () -> service.connections() == 0);
-        service.remove(cluster.kafka(3));
-        service.add(cluster.kafka(1));
+        runUntilRead(producer, consumer, () -> ofProducer.isOver && ofConsumer.isOver);
+        for (ServiceProxy service : services) {
+          service.remove(cluster.kafka(3));
+          service.add(cluster.kafka(1));
+        }
         cluster.pause(3);
         runUntilRead(producer, consumer, () -> true);
         for (Future<RecordMetadata> each : sent) {
@@ -122,7 +184,7 @@ final class SilentHostMultiJvmTest {
     int before = rounds;
     Waits.await()
         .pollInSameThread()
-        .until(
+        .untilAsserted(
             () -> {
               for (int partition = 0; partition < PARTITIONS; partition++) {
                 sent.add(producer.send(new ProducerRecord<>("t", partition, null, rounds)));
@@ -131,8 +193,12 @@ final class SilentHostMultiJvmTest {
               consumer
                   .poll(Duration.ofMillis(50))
                   .forEach(record -> read.get(record.partition()).add(record.value()));
-              return read.stream().allMatch(values -> values.size() > before)
-                  && also.getAsBoolean();
+              assertThat(read.stream().map(List::size))
+                  .as(
+                      "records read from each partition; %d of %d sent ones are answered",
+                      sent.stream().filter(Future::isDone).count(), sent.size())
+                  .allMatch(count -> count > before);
+              assertThat(also.getAsBoolean()).as("both clients have left their bootstrap").isTrue();
             });
   }
 }

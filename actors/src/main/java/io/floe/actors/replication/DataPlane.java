@@ -178,10 +178,18 @@ public final class DataPlane implements AutoCloseable {
     return transport().statistics();
   }
 
-  /// Whether the last session with a node ended for lack of signs of life. A node that stops takes
-  /// leave, and a crash signal ends the session sooner.
+  /// Whether the session with a node lacks signs of life, or the last one ended for that reason. A
+  /// node that stops takes leave, and a crash signal ends the session sooner. An open session
+  /// counts because Pekko may give up on the node first.
   public boolean isSilent(NodeId node) {
-    return silent.contains(node);
+    return (sessions.containsKey(node) && lacksSignsOfLife(node)) || silent.contains(node);
+  }
+
+  /// Aeron's own timeout may end a session a little before the peer timeout. A forgotten peer has
+  /// no time.
+  private boolean lacksSignsOfLife(NodeId node) {
+    long silentNanos = transport().silentNanos(node);
+    return silentNanos >= suspectNanos && silentNanos != Long.MAX_VALUE;
   }
 
   /// Whether there is a session with a node now.
@@ -515,9 +523,7 @@ public final class DataPlane implements AutoCloseable {
     @Override
     public void onSessionLost(NodeId peer, long sessionNumber, String cause) {
       LOG.atInfo().addKeyValue("peer", peer).addKeyValue("cause", cause).log("data session lost");
-      long silentNanos = transport().silentNanos(peer);
-      // Aeron's own timeout may end the session a little sooner. A forgotten peer has no time.
-      if (silentNanos >= suspectNanos && silentNanos != Long.MAX_VALUE) {
+      if (lacksSignsOfLife(peer)) {
         silent.add(peer);
       }
       outboxes.lost(peer);

@@ -118,6 +118,8 @@ final class DataPlaneSilenceTest {
       peer.peer(SELF, toTested.address());
       Waits.await().until(() -> tested.isConnected(OTHER));
       isCut = true;
+      Waits.await().until(() -> !tested.heard().contains(OTHER));
+      assertThat(tested.isSilent(OTHER)).as("before the session ends").isTrue();
       Waits.await().until(() -> !tested.isConnected(OTHER));
       assertThat(tested.isSilent(OTHER)).isTrue();
       isCut = false;
