@@ -36,11 +36,16 @@ public final class PekkoJoin {
   /// An older answer says too little about who has the address now.
   private static final long FRESH_NANOS = 2_000_000_000L;
 
-  private static final long REPEAT_NANOS = 1_000_000_000L;
+  /// A repetition aborts the attempt before it, and a node that is short of CPU time needs seconds
+  /// for one. The pause therefore grows between these bounds, as a third of the request's age.
+  private static final long REPEAT_NANOS_MIN = 1_000_000_000L;
+
+  private static final long REPEAT_NANOS_MAX = 5_000_000_000L;
 
   private final Bootstrap.Setup setup;
   private final TreeMap<String, Contact> contacts = new TreeMap<>();
   private Step.@Nullable Ask asked;
+  private long firstAskedNanos;
   private long askedNanos;
   private long leaderSinceNanos;
 
@@ -96,7 +101,11 @@ public final class PekkoJoin {
   }
 
   private Step ask(Step.Ask request, long nowNanos) {
-    if (request.equals(asked) && nowNanos - askedNanos < REPEAT_NANOS) {
+    long pauseNanos =
+        Math.clamp((askedNanos - firstAskedNanos) / 3, REPEAT_NANOS_MIN, REPEAT_NANOS_MAX);
+    if (!request.equals(asked)) {
+      firstAskedNanos = nowNanos;
+    } else if (nowNanos - askedNanos < pauseNanos) {
       return new Step.Wait();
     }
     asked = request;

@@ -7,6 +7,7 @@ import io.floe.consensus.raft.core.MemberId;
 import io.floe.consensus.raft.core.Membership;
 import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,11 +46,25 @@ class PekkoJoinTest {
       for (int node : answering.chars().map(digit -> digit - '0').toArray()) {
         join.answered(answer(node, node == firstSeed), true, second * SECOND);
       }
-      if (((Step.Ask) join.next(MEMBERS, hasLeader, second * SECOND)).mayFound()) {
+      if (join.next(MEMBERS, hasLeader, second * SECOND) instanceof Step.Ask ask
+          && ask.mayFound()) {
         break;
       }
     }
     assertThat(second == 100 ? -1 : second).isEqualTo(expected);
+  }
+
+  @Test
+  void givesASlowAttemptMoreTimeBeforeItRepeatsTheRequest() {
+    PekkoJoin join = join(2, 1);
+    List<Integer> asked = new ArrayList<>();
+    for (int second = 0; second < 32; second++) {
+      join.answered(answer(1, true), true, second * SECOND);
+      if (join.next(MEMBERS, false, second * SECOND) instanceof Step.Ask) {
+        asked.add(second);
+      }
+    }
+    assertThat(asked).containsExactly(0, 1, 2, 3, 4, 6, 8, 11, 15, 20, 25, 30);
   }
 
   @ParameterizedTest
