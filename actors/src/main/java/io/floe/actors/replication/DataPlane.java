@@ -339,7 +339,8 @@ public final class DataPlane implements AutoCloseable {
     long id =
         fetches.begin(
             from,
-            System.nanoTime() + timeout.toNanos(),
+            timeout.toNanos(),
+            System.nanoTime(),
             (message, bytes) -> answer.onAnswer((ReplicationMessage.OfSegment) message, bytes));
     if (offer(from, StreamKind.ACKS, request.withId(id)) != Offer.SENT) {
       fetches.failed(id);
@@ -453,10 +454,14 @@ public final class DataPlane implements AutoCloseable {
       case ReplicationMessage.Fetch m -> heard.onFetch(from, m);
       case ReplicationMessage.FetchTable m -> heard.onFetch(from, m);
       case ReplicationMessage.AskSummary m -> heard.onFetch(from, m);
-      case ReplicationMessage.Fetched m -> fetches.answered(from, m.requestId(), m, bytes);
-      case ReplicationMessage.FetchedTable m -> fetches.answered(from, m.requestId(), m, bytes);
-      case ReplicationMessage.FetchRefused m -> fetches.answered(from, m.requestId(), m, null);
-      case ReplicationMessage.Summary m -> fetches.answered(from, m.requestId(), m, null);
+      case ReplicationMessage.Fetched m ->
+          fetches.answered(from, m.requestId(), m, bytes, System.nanoTime());
+      case ReplicationMessage.FetchedTable m ->
+          fetches.answered(from, m.requestId(), m, bytes, System.nanoTime());
+      case ReplicationMessage.FetchRefused m ->
+          fetches.answered(from, m.requestId(), m, null, System.nanoTime());
+      case ReplicationMessage.Summary m ->
+          fetches.answered(from, m.requestId(), m, null, System.nanoTime());
     }
   }
 

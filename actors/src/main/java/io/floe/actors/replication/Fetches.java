@@ -12,10 +12,16 @@ import org.jspecify.annotations.Nullable;
 
 /// What was asked of other nodes' bulk servers and was not answered yet.
 ///
+/// Answers share one lane to each node. A request's timeout therefore begins again when an earlier
+/// request is answered: on a full link, concurrent repairs would otherwise all time out for ever.
+///
 /// Thread-safety: any thread.
 final class Fetches {
   private final AtomicLong nextId = new AtomicLong(1);
   private final Map<Long, Open> open = new ConcurrentHashMap<>();
+
+  /// The last answer of each node, also if its request had timed out.
+  private final Map<NodeId, Arrival> arrivals = new ConcurrentHashMap<>();
 
   /// The answer: one of the bulk answers, once, the pieces of a table one after the other, or null
   /// when none came or no more came.
@@ -27,19 +33,23 @@ final class Fetches {
     void onAnswer(@Nullable ReplicationMessage message, @Nullable Received bytes);
   }
 
-  private record Open(NodeId from, long deadlineNanos, Answer answer) {}
+  private record Open(NodeId from, long askedNanos, long timeoutNanos, Answer answer) {}
+
+  private record Arrival(long id, long nanos) {}
 
   /// A new request.
   ///
   /// @return its id, which the request has to carry
-  long begin(NodeId from, long deadlineNanos, Answer answer) {
+  long begin(NodeId from, long timeoutNanos, long nowNanos, Answer answer) {
     long id = nextId.getAndIncrement();
-    open.put(id, new Open(from, deadlineNanos, answer));
+    open.put(id, new Open(from, nowNanos, timeoutNanos, answer));
     return id;
   }
 
   /// An answer arrived.
-  void answered(NodeId from, long id, ReplicationMessage message, @Nullable Received bytes) {
+  void answered(
+      NodeId from, long id, ReplicationMessage message, @Nullable Received bytes, long nowNanos) {
+    arrivals.put(from, new Arrival(id, nowNanos));
     Open asked = open.get(id);
     if (asked != null
         && asked.from.equals(from)
@@ -66,27 +76,37 @@ final class Fetches {
 
   /// Nothing more comes from a node.
   void lost(NodeId from) {
-    fail(asked -> asked.from.equals(from));
+    arrivals.remove(from);
+    fail((_, asked) -> asked.from.equals(from));
   }
 
   /// Gives up what waited too long.
   void tick(long nowNanos) {
-    fail(asked -> nowNanos - asked.deadlineNanos > 0);
+    fail((id, asked) -> isOverdue(id, asked, nowNanos));
+  }
+
+  private boolean isOverdue(long id, Open asked, long nowNanos) {
+    if (nowNanos - asked.askedNanos <= asked.timeoutNanos) {
+      return false;
+    }
+    // A piece of its own answer counts too.
+    Arrival last = arrivals.get(asked.from);
+    return last == null || last.id > id || nowNanos - last.nanos > asked.timeoutNanos;
   }
 
   void close() {
-    fail(asked -> true);
+    fail((_, _) -> true);
   }
 
   private interface Which {
-    boolean isMeant(Open asked);
+    boolean isMeant(long id, Open asked);
   }
 
   private void fail(Which which) {
     List<Long> ids = new ArrayList<>();
     open.forEach(
         (id, asked) -> {
-          if (which.isMeant(asked)) {
+          if (which.isMeant(id, asked)) {
             ids.add(id);
           }
         });

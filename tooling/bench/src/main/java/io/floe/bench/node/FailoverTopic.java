@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
@@ -30,14 +31,22 @@ record FailoverTopic(String name, int partitions) {
   static final Duration LIMIT = Duration.ofMinutes(2);
   private static final long POLL_MILLIS = 50;
 
+  /// Kafka's controller refuses a request that needs more than 10,000 metadata records.
+  private static final int PARTITIONS_PER_REQUEST = 5_000;
+
   List<Integer> all() {
     return IntStream.range(0, partitions).boxed().toList();
   }
 
   void create(String bootstrap, Map<String, String> configs) throws InterruptedException {
     try (Admin admin = admin(bootstrap)) {
-      NewTopic topic = new NewTopic(name, partitions, (short) REPLICAS).configs(configs);
+      int count = Math.min(partitions, PARTITIONS_PER_REQUEST);
+      NewTopic topic = new NewTopic(name, count, (short) REPLICAS).configs(configs);
       await(admin.createTopics(List.of(topic)).all());
+      while (count < partitions) {
+        count = Math.min(partitions, count + PARTITIONS_PER_REQUEST);
+        await(admin.createPartitions(Map.of(name, NewPartitions.increaseTo(count))).all());
+      }
     }
   }
 
