@@ -24,6 +24,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,9 @@ class CongestedVolumeTest {
     final AtomicInteger allocations = new AtomicInteger();
     volatile boolean isCapped;
     volatile boolean isFull;
+    final AtomicInteger writesOfSecond = new AtomicInteger();
+    volatile boolean holdsSyncOfFirst;
+    volatile @Nullable Runnable heldSync;
 
     CappedIo(StorageIo io) {
       super(io);
@@ -49,7 +53,29 @@ class CongestedVolumeTest {
     @Override
     public void write(StorageFile file, long position, MemorySegment source, long operation) {
       LockSupport.parkNanos(isCapped ? source.byteSize() * 250 : 0);
+      if (file.path().endsWith("2.log")) {
+        writesOfSecond.incrementAndGet();
+      }
       super.write(file, position, source, operation);
+    }
+
+    @Override
+    public void sync(StorageFile file, long operation) {
+      if (holdsSyncOfFirst && file.path().endsWith("1.log")) {
+        heldSync = () -> super.sync(file, operation);
+      } else {
+        super.sync(file, operation);
+      }
+    }
+
+    @Override
+    public int reap(Completion completion, long waitNanos) {
+      Runnable held = heldSync;
+      if (held != null && !holdsSyncOfFirst) {
+        heldSync = null;
+        held.run();
+      }
+      return super.reap(completion, waitNanos);
     }
 
     @Override
@@ -119,6 +145,37 @@ class CongestedVolumeTest {
                 log.appendOneByOne(30, 40_000);
                 return store.statistics().writtenBytes() - before < 30 * 40_000 * 1.3;
               });
+    }
+  }
+
+  @Test
+  void aLargeAppendWaitsForTheRunningRoundWhileSmallOnesGoOn() throws Exception {
+    CappedIo io = new CappedIo(FileChannelIo.create(16));
+    try (SegmentStore store = open(io)) {
+      TestLog second = TestLog.open(store, TestLog.spec(2, 0, false));
+      TestLog small = TestLog.open(store, TestLog.spec(3, 0, false));
+      second.appendOneByOne(3, LARGE);
+      TestLog first = openAndCap(store, io);
+      AtomicInteger inARow = new AtomicInteger();
+      appendUntil(
+          first,
+          LARGE,
+          () -> {
+            io.holdsSyncOfFirst = true;
+            long offset = first.append(TestLog.batch(LARGE, 0, 1));
+            Waits.await().until(() -> io.heldSync != null || first.reported() > offset);
+            int writes = io.writesOfSecond.get();
+            long reported = second.reported();
+            second.append(TestLog.batch(LARGE, 0, 1));
+            small.appendOneByOne(3, 10);
+            boolean hasWaited = io.writesOfSecond.get() == writes && second.reported() == reported;
+            io.holdsSyncOfFirst = false;
+            io.wake();
+            first.awaitDurable();
+            second.awaitDurable();
+            // A single append may also be delayed by chance.
+            return inARow.updateAndGet(count -> hasWaited ? count + 1 : 0) == 4;
+          });
     }
   }
 
