@@ -42,6 +42,8 @@ public sealed interface FollowerEvent {
   /// The writer's high watermark moved.
   record HighWatermarkAdvanced(long highWatermark) implements FollowerEvent {}
 
+  /// Time has passed.
+  ///
   /// @param inTransitNanos frames that are younger than this may not have left this node yet
   record Tick(long nowNanos, long inTransitNanos) implements FollowerEvent {}
 }
