@@ -11,8 +11,11 @@ import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.StoredSegments;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.cluster.Tool;
+import io.floe.multijvm.net.LoopVolume;
 import io.floe.testsupport.Waits;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -52,11 +55,12 @@ final class TieringMeasurement {
   private final int httpPort = FreePorts.next();
   private TestCluster cluster;
 
-  private void start(ProxiedBucket bucket, String interval) throws Exception {
+  private void start(ProxiedBucket bucket, String interval, ClusterOptions options)
+      throws Exception {
     cluster =
         fixture.onLoopback(
             bucket
-                .configure(ClusterOptions.of(1))
+                .configure(options)
                 .with("floe.tiering.interval", interval)
                 .with("floe.http.listen", "127.0.0.1:" + httpPort)
                 // The nodes of tests otherwise run without the optimizing compiler.
@@ -70,17 +74,10 @@ final class TieringMeasurement {
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void readsAndUploads() throws Exception {
     try (ProxiedBucket bucket = ProxiedBucket.start(fixture.directory())) {
-      start(bucket, "20s");
-      create("local", 1, Map.of());
-      fill("local", GIBIBYTE_RECORDS + GIBIBYTE_RECORDS / 8);
-      create("remote", 1, EVICTED);
+      start(bucket, "20s", ClusterOptions.of(1));
+      fillLocal();
       int requestsBefore = bucket.proxy().requests();
-      fill("remote", GIBIBYTE_RECORDS + GIBIBYTE_RECORDS / 8);
-      eventually(
-          "the eviction",
-          () ->
-              PartitionTiers.of(metadata().topic("remote").partition(0)).localStartOffset()
-                  >= GIBIBYTE_RECORDS);
+      fillRemote();
       read("remote", 0, GIBIBYTE_RECORDS, () -> true);
       result(
           "requests to upload 1.125 GiB and read 1 GiB, with the restore points meanwhile: %d",
@@ -94,8 +91,46 @@ final class TieringMeasurement {
             local, remote, remote / local);
       }
       measureMemory();
-      measureProducers();
     }
+  }
+
+  /// The node has two volumes like those of `floe bench server --rented`, which needs root.
+  @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void producerWithAJournalVolume() throws Exception {
+    Path directory = fixture.directory();
+    try (ProxiedBucket bucket = ProxiedBucket.start(directory);
+        LoopVolume data = LoopVolume.create(directory, 8L << 30);
+        LoopVolume journal = LoopVolume.create(directory, 2L << 30)) {
+      Files.createSymbolicLink(
+          directory.resolve("node-1"), Files.createDirectory(data.directory().resolve("data")));
+      String journalDir = journal.directory().toString();
+      start(bucket, "20s", ClusterOptions.of(1).with("floe.store.journal-dir", journalDir));
+      try (TestCluster _ = cluster) {
+        fillLocal();
+        fillRemote();
+        for (LoopVolume volume : List.of(data, journal)) {
+          volume.writeThrough(256L << 20);
+          volume.cap(125_000_000);
+        }
+        measureProducers();
+      }
+    }
+  }
+
+  private void fillLocal() {
+    create("local", 1, Map.of());
+    fill("local", GIBIBYTE_RECORDS + GIBIBYTE_RECORDS / 8);
+  }
+
+  private void fillRemote() throws Exception {
+    create("remote", 1, EVICTED);
+    fill("remote", GIBIBYTE_RECORDS + GIBIBYTE_RECORDS / 8);
+    eventually(
+        "the eviction",
+        () ->
+            PartitionTiers.of(metadata().topic("remote").partition(0)).localStartOffset()
+                >= GIBIBYTE_RECORDS);
   }
 
   private double mebibytesPerSecond(String topic) {
@@ -109,6 +144,7 @@ final class TieringMeasurement {
     create("plain", 1, Map.of());
     create("tiered", 1, EVICTED);
     var _ = p99Millis("plain", "local");
+    var _ = p99Millis("plain", "remote");
     for (int round = 0; round < ROUNDS; round++) {
       double alone = p99Millis("plain", null);
       double without = p99Millis("plain", "local");
@@ -178,7 +214,7 @@ final class TieringMeasurement {
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void restore() throws Exception {
     try (ProxiedBucket bucket = ProxiedBucket.start(fixture.directory())) {
-      start(bucket, "30s");
+      start(bucket, "30s", ClusterOptions.of(1));
       create("wide", 1_000, EVICTED);
       writeToEach("wide", 1_000);
       long point = metadata().tiering().begunPoint();
