@@ -26,7 +26,8 @@ Tasks for contributors; each prints the command that it runs.
                           of a cluster (--cluster, the default):
                           one run with its story; --seeds A..B counts; --bug NAME plants a bug;
                           --trace FILE writes what was done;
-                          --cluster --transactions adds transactions, and --compaction a compacted topic
+                          --cluster --transactions adds transactions, --compaction a compacted topic,
+                          and --transit replication through the object store
   sim --share --seed N    the simulation of a share partition; also --seeds A..B and --bug NAME
   sim --clocks --seed N   the simulation of a wrong clock; also --seeds A..B and --bug NAME
   sim --tables --seed N   the simulation of a table's workers; also --seeds A..B

@@ -59,9 +59,6 @@ final class MetadataChanges implements TableMetadataLog {
   private static final String INTERNAL_TOPIC =
       "the topic is internal: groups or transactions depend on it as it is";
 
-  private static final String NO_STORE =
-      "remote.storage.enable=true needs tiered storage, but " + TieringAdmin.NOT_CONFIGURED;
-
   private final NodeView node;
   private final MetadataQuorum quorum;
   private final boolean hasObjectStore;
@@ -89,9 +86,11 @@ final class MetadataChanges implements TableMetadataLog {
         return refused(Reason.INVALID_REQUEST, tooEarly);
       }
     }
-    if (topic.configs().entrySet().stream()
-        .anyMatch(each -> lacksStore(each.getKey(), each.getValue()))) {
-      return refused(Reason.INVALID_CONFIG, NO_STORE);
+    for (Map.Entry<String, String> setting : topic.configs().entrySet()) {
+      String noStore = storeProblem(setting.getKey(), setting.getValue());
+      if (noStore != null) {
+        return refused(Reason.INVALID_CONFIG, noStore);
+      }
     }
     var create =
         new MetadataCommand.CreateTopic(
@@ -168,8 +167,11 @@ final class MetadataChanges implements TableMetadataLog {
         return refused(Reason.MIRRORED, mirrored.refusal("change " + update.name()));
       }
     }
-    if (change.configs().stream().anyMatch(update -> lacksStore(update.name(), update.value()))) {
-      return refused(Reason.INVALID_CONFIG, NO_STORE);
+    for (ConfigUpdate update : change.configs()) {
+      String noStore = storeProblem(update.name(), update.value());
+      if (noStore != null) {
+        return refused(Reason.INVALID_CONFIG, noStore);
+      }
     }
     var alter =
         new MetadataCommand.AlterTopicConfigs(
@@ -258,6 +260,9 @@ final class MetadataChanges implements TableMetadataLog {
       if (problem == null && value != null) {
         problem = BrokerSettingRules.valueProblem(level, name, value);
       }
+      if (problem == null) {
+        problem = storeProblem(name, value);
+      }
       if (problem != null) {
         return refused(Reason.INVALID_CONFIG, problem + BrokerSettingRules.suggestion(name));
       }
@@ -296,11 +301,19 @@ final class MetadataChanges implements TableMetadataLog {
     preflight = provided;
   }
 
-  private boolean lacksStore(String name, @Nullable String value) {
-    return !hasObjectStore
-        && name.equals(TopicConfigs.REMOTE_STORAGE_ENABLE.name())
-        && value != null
-        && Boolean.parseBoolean(value.strip());
+  /// Null unless the setting needs the object store that this node lacks.
+  private @Nullable String storeProblem(String name, @Nullable String value) {
+    if (hasObjectStore || value == null) {
+      return null;
+    }
+    if (name.equals(TopicConfigs.REMOTE_STORAGE_ENABLE.name())
+        && Boolean.parseBoolean(value.strip())) {
+      return "remote.storage.enable=true needs tiered storage, but " + TieringAdmin.NOT_CONFIGURED;
+    }
+    return name.equals(TopicConfigs.FLOE_TRANSIT.name())
+            && value.strip().equals(TopicConfigs.THROUGH_STORE)
+        ? "floe.transit=store is refused, because " + TieringAdmin.NOT_CONFIGURED
+        : null;
   }
 
   private static List<MetadataCommand.ConfigChange> changes(List<ConfigUpdate> updates) {

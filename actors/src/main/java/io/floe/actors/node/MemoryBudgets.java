@@ -68,6 +68,7 @@ public final class MemoryBudgets {
     List<String> keys = new ArrayList<>(OF_STORE);
     if (config.hasPath(TIERING_URL) && !config.getString(TIERING_URL).isBlank()) {
       keys.add("floe.tiering.cache-bytes");
+      keys.add("floe.tiering.transit.buffer-bytes");
     }
     if (hasKafkaListener) {
       OF_KAFKA.stream().filter(config::hasPath).forEach(keys::add);

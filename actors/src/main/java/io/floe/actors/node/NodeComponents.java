@@ -45,6 +45,8 @@ import io.floe.actors.tiering.NodeTiering;
 import io.floe.actors.tiering.RemoteTier;
 import io.floe.actors.transaction.NodeTransactions;
 import io.floe.actors.transaction.TransactionSettings;
+import io.floe.actors.transit.Transit;
+import io.floe.actors.transit.TransitSettings;
 import io.floe.api.Caller;
 import io.floe.api.health.Findings;
 import io.floe.api.limits.LimitRefusals;
@@ -112,6 +114,7 @@ final class NodeComponents {
   private final Partitions partitions;
   private final Replication replication;
   private final NodeTiering tiering;
+  private final Transit transit;
   private final NodeLog log;
   private final CompactionMonitor compaction = new CompactionMonitor();
   private final LimitRefusals refusals = new LimitRefusals();
@@ -149,6 +152,13 @@ final class NodeComponents {
     parts.store().dateSealsBy(clock);
     RemoteTier tier =
         parts.tiering() == null ? null : new RemoteTier(parts.tiering(), parts.jobs());
+    transit = new Transit(writer.node(), metadata);
+    if (parts.tiering() != null) {
+      transit.start(
+          parts.tiering().openStore(),
+          TransitSettings.of(context.getSystem().settings().config()),
+          parts.jobs());
+    }
     footers =
         new Footers(
             tier == null ? ObjectSegments.NONE : tier.segments(),
@@ -183,7 +193,8 @@ final class NodeComponents {
             replicationMetrics,
             partitionTransactions,
             clock,
-            parts.jobs());
+            parts.jobs(),
+            transit);
     ReadableEnds readable = new ReadableEnds();
     MetadataFreshness freshness = new MetadataFreshness(metadata, System::nanoTime);
     spawnWatched(MetadataProbe.create(freshness, metadataLog), "metadata-probe");
@@ -206,7 +217,8 @@ final class NodeComponents {
                 parts.repairBytesPerSecond(),
                 parts.scrub(),
                 onFailed,
-                replicationMetrics),
+                replicationMetrics,
+                transit),
             writers,
             metadata,
             reachable,
@@ -316,6 +328,8 @@ final class NodeComponents {
     Findings findings = log.findings();
     metrics.register(traffic);
     metrics.register(replicationMetrics);
+    metrics.register(transit);
+    findings.register(transit);
     metrics.register(new TransportMetrics(plane::statistics));
     metrics.register(new CrossRackMetrics(log.nodeId(), plane::statistics, log::metadata));
     findings.register(new NetworkFindings(plane::statistics));

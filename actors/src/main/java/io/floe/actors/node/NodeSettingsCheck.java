@@ -159,6 +159,9 @@ public final class NodeSettingsCheck {
     number("floe.tiering.points-kept", 1, MetadataLimits.RESTORE_POINTS_MAX);
     duration("floe.tiering.sweep-interval", Duration.ofSeconds(1), AGE_MAX);
     bytes("floe.tiering.cache-bytes", 4L << 20, Long.MAX_VALUE);
+    duration("floe.tiering.transit.linger", Duration.ofMillis(1), Duration.ofSeconds(5));
+    duration("floe.tiering.transit.put-timeout", Duration.ofMillis(10), Duration.ofSeconds(10));
+    bytes("floe.tiering.transit.buffer-bytes", 1L << 20, Long.MAX_VALUE);
   }
 
   private void number(String key, int min) {

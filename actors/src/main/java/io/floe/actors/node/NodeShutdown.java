@@ -74,6 +74,7 @@ final class NodeShutdown {
       return;
     }
     if (handOver == null) {
+      node.partitions().releaseParcels();
       Moves moves = new Moves(node.partitions());
       handOver =
           new HandOver(

@@ -1,6 +1,7 @@
 package io.floe.actors.partition;
 
 import io.floe.actors.metrics.TopicTraffic;
+import io.floe.actors.transit.Passage;
 import io.floe.api.limits.Limit;
 import io.floe.api.log.AppendResult;
 import io.floe.model.ClusterClock;
@@ -50,16 +51,24 @@ final class AppendLimiter {
       BatchInfo info,
       long connection,
       AppendKind kind,
+      Passage passage,
       Runnable onTaken,
       Consumer<AppendResult> onResult) {
-    send(router, batch, info, connection, kind, new Answer(info, true, onTaken, onResult));
+    Answer answer = new Answer(info, true, onTaken, onResult);
+    answer.passage = passage;
+    send(router, batch, info, connection, kind, answer);
   }
 
   /// The metrics count its records, which may be fewer than its offsets.
   void sendMirrored(
-      ActorRef<PartitionCommand> router, ByteBuffer batch, Consumer<AppendResult> onResult) {
+      ActorRef<PartitionCommand> router,
+      ByteBuffer batch,
+      Passage passage,
+      Runnable onTaken,
+      Consumer<AppendResult> onResult) {
     BatchInfo info = BatchInfo.of(batch, 0);
-    Answer answer = new Answer(info, true, () -> {}, onResult);
+    Answer answer = new Answer(info, true, onTaken, onResult);
+    answer.passage = passage;
     answer.records = BatchHeader.recordCount(batch, 0);
     send(router, batch, info, 0, new AppendKind.Mirrored(BatchHeader.baseOffset(batch, 0)), answer);
   }
@@ -132,6 +141,7 @@ final class AppendLimiter {
     private @Nullable Limit exceeded;
 
     private int records;
+    private Passage passage = Passage.DIRECT;
 
     Answer(BatchInfo info, boolean isCounted, Runnable onTaken, Consumer<AppendResult> onResult) {
       this.info = info;
@@ -139,6 +149,11 @@ final class AppendLimiter {
       this.isCounted = isCounted;
       this.onTaken = new AtomicReference<>(onTaken);
       this.onResult = onResult;
+    }
+
+    @Override
+    public Passage passage() {
+      return passage;
     }
 
     @Override

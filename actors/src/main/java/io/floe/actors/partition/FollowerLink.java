@@ -1,12 +1,15 @@
 package io.floe.actors.partition;
 
 import io.floe.actors.replication.DataPlane;
+import io.floe.actors.transit.Stubs;
 import io.floe.consensus.replication.core.FollowerEffects;
 import io.floe.consensus.replication.core.FollowerEvent;
 import io.floe.consensus.replication.core.FollowerSender;
 import io.floe.consensus.replication.core.FollowerSettings;
 import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.consensus.replication.message.ReplicationMessage;
+import io.floe.consensus.transit.Route;
+import io.floe.consensus.transit.StubLog;
 import io.floe.model.LogSlice;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
@@ -25,6 +28,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The link from a segment writer to one follower: a shell around [FollowerSender]. Frames come
 /// from the segment's memory without a copy while the follower keeps up, and otherwise from the
@@ -44,6 +48,15 @@ final class FollowerLink implements FollowerEffects {
   private final Consumer<SegmentId> onDamaged;
   private final FollowerSettings settings;
   private final FollowerSender sender;
+
+  /// Null for a follower in the writer's rack.
+  private final @Nullable SegmentStubs stubs;
+
+  /// The end of everything that was ever sent.
+  private long sentEnd;
+
+  /// Of the frame that is being sent; null if it is not counted.
+  private @Nullable Route route;
 
   /// What an effect found out: the sender hears it after its step.
   private final Queue<FollowerEvent> echoes = new ArrayDeque<>();
@@ -71,6 +84,7 @@ final class FollowerLink implements FollowerEffects {
       int index,
       FollowerSettings settings,
       OpenSegment segment,
+      @Nullable SegmentStubs stubs,
       SegmentReads reads,
       Executor mayBlock,
       Consumer<SegmentWriterCommand.OfFollower> mailbox,
@@ -82,6 +96,7 @@ final class FollowerLink implements FollowerEffects {
     this.settings = settings;
     this.follower = record.replicas().get(index);
     this.segment = segment;
+    this.stubs = stubs;
     this.reads = reads;
     this.mayBlock = mayBlock;
     this.mailbox = mailbox;
@@ -93,6 +108,11 @@ final class FollowerLink implements FollowerEffects {
 
   NodeId node() {
     return follower.node();
+  }
+
+  /// The offset below which the follower needs no stubs.
+  long stubsNeededFrom() {
+    return stubs == null ? Long.MAX_VALUE : sender.ackedEnd();
   }
 
   boolean hasUntoldHighWatermark() {
@@ -160,6 +180,25 @@ final class FollowerLink implements FollowerEffects {
 
   @Override
   public void send(long fromOffset, int maxBytes) {
+    StubLog.Frame<ByteBuffer> frame =
+        stubs == null ? null : stubs.plan(fromOffset, maxBytes, sentEnd);
+    route = frame == null ? null : frame.route();
+    if (frame != null && frame.route() == Route.STORE) {
+      sendStubs(frame);
+    } else {
+      sendBatches(fromOffset, frame == null ? maxBytes : frame.sizeBytes());
+    }
+  }
+
+  /// The window counts the whole batches, which the follower will have to hold.
+  private void sendStubs(StubLog.Frame<ByteBuffer> frame) {
+    ReplicationMessage.AppendStubs message =
+        frame.header(record.id(), record.epoch(), highWatermark);
+    Offer offer = plane.offer(node(), StreamKind.DATA, message, Stubs.join(frame.stubs()));
+    offered(echoes::add, outcome(offer, message.frame(), frame.sizeBytes()));
+  }
+
+  private void sendBatches(long fromOffset, int maxBytes) {
     TailSlice slice = segment.unsyncedSlice(fromOffset, maxBytes);
     if (slice == null) {
       sendFromFile(fromOffset, maxBytes);
@@ -183,6 +222,12 @@ final class FollowerLink implements FollowerEffects {
   /// Tells the sender what became of a frame. *Writable* is asked for after that, in this actor: if
   /// it came first the sender would wait for it for ever.
   private void offered(Consumer<FollowerEvent> sender, FollowerEvent event) {
+    if (event instanceof FollowerEvent.Sent sent) {
+      sentEnd = Math.max(sentEnd, sent.nextOffset());
+      if (stubs != null && route != null) {
+        stubs.sent(route, sent.sizeBytes());
+      }
+    }
     sender.accept(event);
     if (event instanceof FollowerEvent.NotSent) {
       plane.whenWritable(
@@ -201,21 +246,22 @@ final class FollowerLink implements FollowerEffects {
       long digest,
       int sizeBytes,
       ByteBuffer... bytes) {
-    Offer offer =
-        plane.offer(
-            node(),
-            StreamKind.DATA,
-            new ReplicationMessage.Append(
-                record.id(),
-                record.epoch(),
-                fromOffset,
-                endOffset,
-                digestBefore,
-                digest,
-                highWatermark),
-            bytes);
+    ReplicationMessage.Append frame =
+        new ReplicationMessage.Append(
+            record.id(),
+            record.epoch(),
+            fromOffset,
+            endOffset,
+            digestBefore,
+            digest,
+            highWatermark);
+    return outcome(plane.offer(node(), StreamKind.DATA, frame, bytes), frame, sizeBytes);
+  }
+
+  private static FollowerEvent outcome(
+      Offer offer, ReplicationMessage.Append frame, int sizeBytes) {
     return offer == Offer.SENT
-        ? new FollowerEvent.Sent(fromOffset, endOffset, sizeBytes)
+        ? new FollowerEvent.Sent(frame.baseOffset(), frame.endOffset(), sizeBytes)
         : new FollowerEvent.NotSent();
   }
 

@@ -1,5 +1,6 @@
 package io.floe.actors.partition;
 
+import io.floe.actors.transit.Passage;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogReadException;
 import io.floe.api.transaction.TransactionalWrite;
@@ -131,6 +132,11 @@ sealed interface PartitionCommand {
 
   /// Whoever waits for the result of an append.
   interface Appender extends Consumer<AppendResult> {
+    /// How the batch is to reach the followers in other racks.
+    default Passage passage() {
+      return Passage.DIRECT;
+    }
+
     /// The batch's bytes are not needed any more.
     default void taken() {}
 

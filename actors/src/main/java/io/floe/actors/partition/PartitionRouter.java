@@ -330,6 +330,7 @@ final class PartitionRouter extends AbstractMatchingBehavior<PartitionCommand> {
 
   private Behavior<PartitionCommand> onSettingsChanged(PartitionCommand.SettingsChanged changed) {
     settings = changed.settings();
+    served.storeTransit(settings.hasStoreTransit());
     if (writer != null) {
       writer.tell(new SegmentWriterCommand.SettingsChanged(settings));
     }

@@ -4,6 +4,7 @@ import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.actors.replication.DataPlane;
+import io.floe.actors.transit.Transit;
 import io.floe.api.jobs.Jobs;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.core.WriterSettings;
@@ -59,7 +60,8 @@ public record PartitionShared(
     ReplicationMetrics replicationMetrics,
     PartitionTransactions transactions,
     ClusterClock clock,
-    Jobs jobs) {
+    Jobs jobs,
+    Transit transit) {
 
   ProducerStates tables() {
     return footers.tables();

@@ -13,6 +13,7 @@ import io.floe.model.mirror.MirrorPartition;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BooleanSupplier;
@@ -28,12 +29,16 @@ import org.pcollections.PVector;
 ///
 /// Thread-safety: any thread.
 final class PartitionState {
+  /// A replica that has not advanced for so long may be stuck.
+  private static final long KEEPING_UP_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private final PartitionId id;
   private final HighWatermarkWaits waits = new HighWatermarkWaits();
   private final OpenSegmentTransactions transactions;
   private final ChainSwaps swaps;
   private final BooleanSupplier isStale;
   private volatile boolean isMirrored;
+  private volatile boolean hasStoreTransit;
   private volatile @Nullable Listener listener;
   private volatile PartitionRecord record;
 
@@ -51,7 +56,21 @@ final class PartitionState {
   private volatile boolean isStopped;
 
   /// The durable end offset of each replica of a segment, as last reported to the writer.
-  private record ReplicaProgress(SegmentRecord segment, AtomicLongArray ends) {}
+  ///
+  /// @param advancedNanos when each end last advanced
+  private record ReplicaProgress(
+      SegmentRecord segment, AtomicLongArray ends, AtomicLongArray advancedNanos) {
+
+    /// Whether a replica has the record, or is keeping up and gets it next. The last replica always
+    /// trails the commit, so a consumer at the log's end would otherwise never be sent there.
+    boolean serves(int replica, long offset, long nowNanos) {
+      long end = ends.get(replica);
+      return end > offset
+          || (end == offset
+              && end > segment.baseOffset()
+              && nowNanos - advancedNanos.get(replica) < KEEPING_UP_NANOS);
+    }
+  }
 
   /// Hears what ends the waits of readers, on the thread that caused it. Must not block.
   interface Listener {
@@ -165,7 +184,8 @@ final class PartitionState {
   void writerBegins(SegmentRecord segment) {
     long[] ends = new long[segment.replicas().size()];
     Arrays.fill(ends, segment.baseOffset());
-    progress = new ReplicaProgress(segment, new AtomicLongArray(ends));
+    progress =
+        new ReplicaProgress(segment, new AtomicLongArray(ends), new AtomicLongArray(ends.length));
   }
 
   /// A replica of the locally written segment is durable up to `offset`.
@@ -174,8 +194,10 @@ final class PartitionState {
   void replicaDurable(SegmentRecord segment, int replica, long offset) {
     ReplicaProgress known = progress;
     // A stopped writer can still report on its old segment.
-    if (known != null && known.segment().id().equals(segment.id())) {
-      known.ends().set(replica, offset);
+    if (known != null
+        && known.segment().id().equals(segment.id())
+        && known.ends().getAndSet(replica, offset) < offset) {
+      known.advancedNanos().set(replica, System.nanoTime());
     }
   }
 
@@ -265,7 +287,8 @@ final class PartitionState {
     return logEndOffset;
   }
 
-  List<NodeId> holders(long offset) {
+  /// See [PartitionLog#holders]. Every follower can read an evicted segment from its object.
+  List<NodeId> holders(long offset, long nowNanos) {
     PartitionRecord current = record;
     SegmentRecord last = current.last();
     ReplicaProgress known = progress;
@@ -281,10 +304,10 @@ final class PartitionState {
       ReplicaId replica = last.replicas().get(i);
       boolean isHolder =
           segment.state() instanceof SegmentState.Sealed sealed
-              ? sealed.replicas().contains(replica)
+              ? segment.isEvicted() || sealed.replicas().contains(replica)
               : known != null
                   && known.segment().id().equals(segment.id())
-                  && known.ends().get(i) > offset;
+                  && known.serves(i, offset, nowNanos);
       if (isHolder && !replica.node().equals(last.writer().node())) {
         holders.add(replica.node());
       }
@@ -331,6 +354,14 @@ final class PartitionState {
     return partition.gaps().stream()
         .anyMatch(
             gap -> gap.fromOffset() == offset && gap.reason().equals(MirrorPartition.GAP_REASON));
+  }
+
+  boolean hasStoreTransit() {
+    return hasStoreTransit;
+  }
+
+  void storeTransit(boolean value) {
+    hasStoreTransit = value;
   }
 
   boolean isMirrored() {

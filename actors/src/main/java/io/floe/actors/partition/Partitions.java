@@ -79,6 +79,7 @@ public final class Partitions {
   public void applied(AppliedEntry entry) {
     MetadataState before = metadata;
     metadata = entry.state();
+    shared.transit().applied(metadata);
     noteFeatures();
     for (MetadataEvent event : entry.events()) {
       switch (event) {
@@ -137,6 +138,11 @@ public final class Partitions {
     }
   }
 
+  /// Lets no more appends wait for the object store, because the node is stopping.
+  public void releaseParcels() {
+    shared.transit().stop();
+  }
+
   /// Stops taking appends and calls back when nothing is in flight any more.
   public void drain(Runnable onDrained) {
     CompletableFuture<?>[] drained = new CompletableFuture<?>[routers.size()];
@@ -167,12 +173,13 @@ public final class Partitions {
   private void start(PartitionId id, TopicRecord topic, PartitionRecord record) {
     PartitionState state = new PartitionState(id, record, () -> freshness.isStale(id.topic()));
     state.mirrored(metadata.mirrors().isMirrored(id.topic()));
+    state.storeTransit(topic.hasStoreTransit());
     ActorRef<PartitionCommand> router =
         spawner.spawn(
             PartitionRouter.create(shared, state, PartitionSettings.of(topic)),
             "partition-" + id + "-" + leaderships++);
     routers.put(id, router);
-    directory.put(ServedPartition.of(shared, state, router));
+    directory.put(ServedPartition.led(shared, state, router, directory));
   }
 
   /// Makes the writer of a segment end, if it runs here, and lets none begin; then completes

@@ -94,6 +94,10 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
 
   private final List<PartitionCommand.Append> forSuccessor = new ArrayList<>();
   private final List<PartitionCommand.Confirm> checksForSuccessor = new ArrayList<>();
+
+  /// Null without followers in other racks.
+  private @Nullable SegmentStubs stubs;
+
   private long nextToken;
   private boolean isDraining;
   private boolean areFramesDue;
@@ -169,6 +173,10 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     FollowerSettings bounds = FollowerSettings.DEFAULT.forSegments(settings.segmentBytes());
     for (int i = 0; i < record.replicas().size(); i++) {
       if (i != ownReplica) {
+        boolean isInOtherRack = shared.transit().isInOtherRack(record.replicas().get(i).node());
+        if (isInOtherRack && stubs == null) {
+          stubs = new SegmentStubs(shared.transit(), served, segment);
+        }
         followers.add(
             new FollowerLink(
                 plane,
@@ -176,6 +184,7 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
                 i,
                 bounds,
                 segment,
+                isInOtherRack ? stubs : null,
                 shared.store().reads(),
                 shared.mayBlock(),
                 self::tell,
@@ -320,8 +329,13 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
       onFailed(new StoreException(StoreException.Category.FAILED, message), now);
       return;
     }
+    long stubsNeededFrom = Long.MAX_VALUE;
     for (FollowerLink follower : followers) {
       follower.tick(now);
+      stubsNeededFrom = Math.min(stubsNeededFrom, follower.stubsNeededFrom());
+    }
+    if (stubs != null) {
+      stubs.trim(stubsNeededFrom, now);
     }
     rolls.tick(now);
   }
@@ -608,7 +622,12 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     @Override
     public void write(long token, long baseOffset, int epoch) {
       PartitionCommand.Append append = pending.get(token);
+      long digestBefore = stubs == null ? 0 : segment.digest();
       segment.append(append.batch(), baseOffset);
+      // A segment that was fenced meanwhile drops the batch.
+      if (stubs != null && segment.endOffset() > baseOffset) {
+        stubs.appended(append, baseOffset, digestBefore);
+      }
       if (append.info().kind() != BatchKind.PLAIN) {
         served
             .transactions()

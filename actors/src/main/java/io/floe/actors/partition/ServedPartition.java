@@ -1,6 +1,7 @@
 package io.floe.actors.partition;
 
 import io.floe.actors.metrics.TopicTraffic;
+import io.floe.actors.transit.Passage;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.LogReadException;
@@ -16,6 +17,7 @@ import io.floe.model.transaction.Marker;
 import io.floe.storage.StoreException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,6 +48,9 @@ final class ServedPartition implements PartitionLog {
 
   /// Null for a follower's replica, which takes no appends.
   private final @Nullable ActorRef<PartitionCommand> router;
+
+  /// Set before a partition that takes appends is published.
+  private @Nullable ParcelRoute parcels;
 
   ServedPartition(
       PartitionState state,
@@ -81,6 +86,17 @@ final class ServedPartition implements PartitionLog {
         shared.mayBlock(),
         shared.clock(),
         shared.traffic().of(state.id().topic()));
+  }
+
+  /// A partition that this node writes.
+  static ServedPartition led(
+      PartitionShared shared,
+      PartitionState state,
+      ActorRef<PartitionCommand> router,
+      PartitionDirectory directory) {
+    ServedPartition served = of(shared, state, router);
+    served.parcels = new ParcelRoute(shared.transit(), directory, state);
+    return served;
   }
 
   PartitionState state() {
@@ -154,7 +170,7 @@ final class ServedPartition implements PartitionLog {
 
   @Override
   public List<NodeId> holders(long offset) {
-    return state.holders(offset);
+    return state.holders(offset, System.nanoTime());
   }
 
   @Override
@@ -207,16 +223,47 @@ final class ServedPartition implements PartitionLog {
       onResult.accept(refused);
       return;
     }
-    appends.send(
-        router, batch, info, connection, kind, onTaken, duplicateTimes.around(batch, onResult));
+    if (parcels != null && parcels.isUsed()) {
+      parcels.send(
+          batch,
+          onTaken,
+          onResult,
+          (served, released, taken, passage) ->
+              served.sendNow(released, info, kind, connection, passage, taken, onResult));
+    } else {
+      sendNow(batch, info, kind, connection, Passage.DIRECT, onTaken, onResult);
+    }
+  }
+
+  private void sendNow(
+      ByteBuffer batch,
+      BatchInfo info,
+      AppendKind kind,
+      long connection,
+      Passage passage,
+      Runnable onTaken,
+      Consumer<AppendResult> onResult) {
+    Consumer<AppendResult> timed = duplicateTimes.around(batch, onResult);
+    appends.send(router(), batch, info, connection, kind, passage, onTaken, timed);
+  }
+
+  private ActorRef<PartitionCommand> router() {
+    return Objects.requireNonNull(router);
   }
 
   @Override
   public void appendMirrored(ByteBuffer batch, Consumer<AppendResult> onResult) {
     if (state.isDeleted() || router == null) {
       onResult.accept(notServed());
+    } else if (parcels != null && parcels.isUsed()) {
+      parcels.send(
+          batch,
+          () -> {},
+          onResult,
+          (served, released, taken, passage) ->
+              served.appends.sendMirrored(served.router(), released, passage, taken, onResult));
     } else {
-      appends.sendMirrored(router, batch, onResult);
+      appends.sendMirrored(router, batch, Passage.DIRECT, () -> {}, onResult);
     }
   }
 
@@ -269,6 +316,12 @@ final class ServedPartition implements PartitionLog {
   public void refused(BatchInfo first, Runnable onRecorded) {
     if (state.isDeleted() || router == null) {
       onRecorded.run();
+    } else if (parcels != null && parcels.isUsed()) {
+      parcels.send(
+          AppendLimiter.EMPTY,
+          () -> {},
+          _ -> onRecorded.run(),
+          (served, _, _, _) -> served.appends.sendRefused(served.router(), first, onRecorded));
     } else {
       appends.sendRefused(router, first, onRecorded);
     }

@@ -443,6 +443,7 @@ public final class DataPlane implements AutoCloseable {
       case ReplicationMessage.Status m -> toWriter(from, m);
       case ReplicationMessage.LeadershipReply m -> toWriter(from, m);
       case ReplicationMessage.Append m -> toReplica(heard, from, m, bytes);
+      case ReplicationMessage.AppendStubs m -> toReplica(heard, from, m, bytes);
       case ReplicationMessage.AskStatus m -> toReplica(heard, from, m, null);
       case ReplicationMessage.LeadershipCheck m -> toReplica(heard, from, m, null);
       case ReplicationMessage.Fence m -> toReplica(heard, from, m, null);

@@ -1,5 +1,6 @@
 package io.floe.actors.replication;
 
+import io.floe.actors.transit.ReceivedStubs;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.NodeId;
@@ -16,6 +17,15 @@ sealed interface ReplicaCommand {
   /// @param bytes to be released; null without
   record Message(NodeId from, ReplicationMessage.OfSegment message, @Nullable Received bytes)
       implements ReplicaCommand {}
+
+  /// A frame of stubs that has left the transport's memory. It never passes the mailbox.
+  record Stubs(NodeId from, ReplicationMessage.Append frame, ReceivedStubs stubs)
+      implements ReplicaCommand {}
+
+  /// The load of a block has ended.
+  enum Loaded implements ReplicaCommand {
+    LOADED
+  }
 
   record HighWatermark(long highWatermark) implements ReplicaCommand {}
 

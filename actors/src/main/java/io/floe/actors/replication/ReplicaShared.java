@@ -1,5 +1,6 @@
 package io.floe.actors.replication;
 
+import io.floe.actors.transit.Transit;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.WriterId;
@@ -26,7 +27,8 @@ record ReplicaShared(
     ReadableEnds readable,
     Executor mayBlock,
     Supplier<FeatureLevel> featureLevel,
-    Consumer<Throwable> onFatal) {
+    Consumer<Throwable> onFatal,
+    Transit transit) {
 
   long life() {
     return writer.incarnation().value();

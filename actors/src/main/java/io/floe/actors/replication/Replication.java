@@ -5,6 +5,7 @@ import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.FailoverSeals;
 import io.floe.actors.metrics.ReplicationMetrics;
+import io.floe.actors.transit.Transit;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.node.SealEvent;
 import io.floe.consensus.placement.LivenessView;
@@ -65,7 +66,8 @@ public final class Replication {
       long repairBytesPerSecond,
       ScrubSettings scrub,
       Consumer<Throwable> onFatal,
-      ReplicationMetrics metrics) {}
+      ReplicationMetrics metrics,
+      Transit transit) {}
 
   /// What it wants of the node's partitions.
   public interface Writers {
@@ -134,7 +136,8 @@ public final class Replication {
             readable,
             parts.mayBlock(),
             () -> metadata.get().featureLevel(),
-            parts.onFatal());
+            parts.onFatal(),
+            parts.transit());
     seals =
         spawner.spawn(
             SealActor.create(

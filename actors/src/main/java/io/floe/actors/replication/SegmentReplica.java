@@ -1,5 +1,6 @@
 package io.floe.actors.replication;
 
+import io.floe.actors.transit.ReceivedStubs;
 import io.floe.consensus.replication.core.replica.ReplicaCore;
 import io.floe.consensus.replication.core.replica.ReplicaEffects;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
@@ -9,6 +10,8 @@ import io.floe.consensus.replication.core.replica.ReplicaState;
 import io.floe.consensus.replication.core.replica.ReplicaTrace;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.SegmentDescription;
+import io.floe.consensus.transit.FrameQueue;
+import io.floe.consensus.transit.TransitRules;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchHeader;
@@ -24,8 +27,6 @@ import io.floe.storage.StoreException;
 import io.floe.transport.Received;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -72,8 +73,8 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
   private final Effects effects = new Effects();
   private final ReplicaInbox inbox;
 
-  /// The commands that wait for the store to prepare space, in order of arrival.
-  private final Deque<ReplicaCommand> waitingForRoom = new ArrayDeque<>();
+  private final FrameQueue<ReplicaCommand> frames =
+      new FrameQueue<>(TransitRules.SAFE, new Frames());
 
   private @Nullable OpenSegment openSegment;
 
@@ -171,12 +172,16 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
       case ReplicaCommand.FenceDone done -> onFenceDone(done);
       case ReplicaCommand.FinishDone done -> onFinishDone(done.failure());
       case ReplicaCommand.Durable durable -> step(new ReplicaEvent.Durable(durable.endOffset()));
-      case ReplicaCommand.Space space -> processWaiting();
+      case ReplicaCommand.Stubs stubs -> processInOrder(stubs);
+      case ReplicaCommand.Space _, ReplicaCommand.Loaded _ -> frames.resume();
       case ReplicaCommand.Failed failed -> {
         step(new ReplicaEvent.StoreFailed());
         shared.onFatal().accept(failed.cause());
       }
       case ReplicaCommand.RetryFence retry -> effects.persistFence(retry.attempt());
+    }
+    if (core.state() != ReplicaState.OPEN && frames.isWaitingForBlock()) {
+      frames.resume();
     }
     return core.isDone() && core.state() != ReplicaState.FAILED ? done() : this;
   }
@@ -190,8 +195,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
   private void releaseResources() {
     shared.plane().unregisterReplica(segment.id(), inbox);
     shared.readable().forget(segment.id());
-    waitingForRoom.forEach(SegmentReplica::release);
-    waitingForRoom.clear();
+    frames.clear(SegmentReplica::release);
     dropProducers();
   }
 
@@ -245,6 +249,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     NodeId from = message.from();
     switch (message.message()) {
       case ReplicationMessage.Append append -> processInOrder(message);
+      case ReplicationMessage.AppendStubs stubs -> onStubs(from, stubs, message.bytes());
       case ReplicationMessage.AskStatus ask -> step(new ReplicaEvent.StatusAsked(from));
       case ReplicationMessage.LeadershipCheck check ->
           step(new ReplicaEvent.LeadershipChecked(from, check.nonce()));
@@ -255,19 +260,52 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     }
   }
 
-  /// Processes commands that carry batches in their order of arrival.
-  private void processInOrder(ReplicaCommand command) {
-    if (!waitingForRoom.isEmpty() || !process(command)) {
-      waitingForRoom.add(command);
-      if (command instanceof ReplicaCommand.Message message && message.bytes() != null) {
-        SharedEnvelope.unpin(message.bytes());
-      }
+  /// The load starts at once, so that the blocks of waiting frames are downloaded in parallel.
+  private void onStubs(
+      NodeId from, ReplicationMessage.AppendStubs message, @Nullable Received bytes) {
+    if (bytes == null) {
+      return;
+    }
+    ReceivedStubs stubs = shared.transit().receive(message.block(), bytes.bytes());
+    bytes.release();
+    if (frames.add(new ReplicaCommand.Stubs(from, message.frame(), stubs))) {
+      ActorRef<ReplicaCommand> self = getContext().getSelf();
+      stubs.whenLoaded(() -> self.tell(ReplicaCommand.Loaded.LOADED));
     }
   }
 
-  private void processWaiting() {
-    while (!waitingForRoom.isEmpty() && process(waitingForRoom.getFirst())) {
-      waitingForRoom.removeFirst();
+  /// Processes commands that carry batches in their order of arrival.
+  private void processInOrder(ReplicaCommand command) {
+    if (frames.add(command)
+        && command instanceof ReplicaCommand.Message message
+        && message.bytes() != null) {
+      SharedEnvelope.unpin(message.bytes());
+    }
+  }
+
+  private final class Frames implements FrameQueue.Replica<ReplicaCommand> {
+    @Override
+    public FrameQueue.Bodies bodies(ReplicaCommand command) {
+      return command instanceof ReplicaCommand.Stubs stubs
+          ? stubs.stubs().bodies()
+          : FrameQueue.Bodies.PRESENT;
+    }
+
+    @Override
+    public boolean isNext(ReplicaCommand command) {
+      return core.isNext(((ReplicaCommand.Stubs) command).frame());
+    }
+
+    @Override
+    public boolean process(ReplicaCommand command) {
+      return SegmentReplica.this.process(command);
+    }
+
+    @Override
+    public void drop(ReplicaCommand command) {
+      ReplicaCommand.Stubs stubs = (ReplicaCommand.Stubs) command;
+      release(stubs);
+      step(new ReplicaEvent.StubsDropped(stubs.from(), stubs.frame()));
     }
   }
 
@@ -277,8 +315,11 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
   private boolean process(ReplicaCommand command) {
     boolean isDone = true;
     try {
-      if (command instanceof ReplicaCommand.Message message) {
-        isDone = processAppend(message);
+      if (command instanceof ReplicaCommand.Message(NodeId from, var frame, Received received)
+          && received != null) {
+        isDone = processAppend(from, (ReplicationMessage.Append) frame, received.bytes());
+      } else if (command instanceof ReplicaCommand.Stubs stubs) {
+        isDone = processAppend(stubs.from(), stubs.frame(), stubs.stubs().rebuild());
       } else if (command instanceof ReplicaCommand.RangeFetched fetched) {
         isDone = processFetched(fetched);
       }
@@ -292,6 +333,9 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
   }
 
   private static void release(ReplicaCommand command) {
+    if (command instanceof ReplicaCommand.Stubs stubs) {
+      stubs.stubs().release();
+    }
     Received bytes =
         switch (command) {
           case ReplicaCommand.Message message -> message.bytes();
@@ -303,15 +347,8 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     }
   }
 
-  private boolean processAppend(ReplicaCommand.Message message) {
-    ReplicationMessage.Append frame = (ReplicationMessage.Append) message.message();
-    Received received = message.bytes();
-    if (received == null) {
-      return true;
-    }
-    ByteBuffer bytes = received.bytes();
-    boolean isNext = core.state() == ReplicaState.OPEN && frame.baseOffset() == core.acceptedEnd();
-    BatchRun run = isNext ? verified(bytes, frame.baseOffset()) : null;
+  private boolean processAppend(NodeId from, ReplicationMessage.Append frame, ByteBuffer bytes) {
+    BatchRun run = core.isNext(frame) ? verified(bytes, frame.baseOffset()) : null;
     boolean isValid = run != null && run.isValid() && run.endOffset() == frame.endOffset();
     boolean hasRoom = false;
     if (isValid) {
@@ -327,7 +364,7 @@ final class SegmentReplica extends AbstractMatchingBehavior<ReplicaCommand> {
     isAppended = false;
     step(
         new ReplicaEvent.AppendReceived(
-            message.from(), frame, isValid, run == null ? 0 : run.digest(), hasRoom));
+            from, frame, isValid, run == null ? 0 : run.digest(), hasRoom));
     releaseUnusedReservation(hasRoom);
     return true;
   }

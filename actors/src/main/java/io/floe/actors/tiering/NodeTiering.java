@@ -61,7 +61,10 @@ public final class NodeTiering {
             parts.isSecured());
     monitor = new TieringMonitor(host::isStopped);
     health = new TieringHealth(tier, host, monitor);
-    admin = tier == null ? TieringAdmin.NONE : new NodeTieringAdmin(tier, host, monitor, health);
+    admin =
+        tier == null
+            ? TieringAdmin.NONE
+            : new NodeTieringAdmin(tier, host, monitor, health, parts.shared().transit());
   }
 
   public TieringAdmin admin() {

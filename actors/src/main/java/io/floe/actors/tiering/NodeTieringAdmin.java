@@ -1,5 +1,6 @@
 package io.floe.actors.tiering;
 
+import io.floe.actors.transit.Transit;
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.ClusterHealth.Finding;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The implementation of [TieringAdmin]. Each operation blocks a virtual thread of its own.
@@ -34,6 +36,7 @@ final class NodeTieringAdmin implements TieringAdmin {
   private final NodeHost host;
   private final TieringMonitor monitor;
   private final TieringHealth health;
+  private final Transit transit;
   private final Executor verifications;
   private @Nullable ObjectVerifier verifier;
 
@@ -41,7 +44,13 @@ final class NodeTieringAdmin implements TieringAdmin {
     void run() throws TieringException;
   }
 
-  NodeTieringAdmin(RemoteTier tier, NodeHost host, TieringMonitor monitor, TieringHealth health) {
+  NodeTieringAdmin(
+      RemoteTier tier,
+      NodeHost host,
+      TieringMonitor monitor,
+      TieringHealth health,
+      Transit transit) {
+    this.transit = transit;
     this.tier = tier;
     this.host = host;
     this.monitor = monitor;
@@ -91,14 +100,19 @@ final class NodeTieringAdmin implements TieringAdmin {
     }
     if (problem == null) {
       problem =
-          health.findings().stream()
+          Stream.concat(health.findings().stream(), transit.findings().stream())
               .filter(finding -> finding.severity() != Severity.INFO)
               .min(Comparator.comparing(Finding::severity))
               .map(Finding::what)
               .orElse(null);
     }
     return new TieringStatus(
-        tier.settings.url(), problem, List.copyOf(pins), behind, isStoreUnread);
+        tier.settings.url(),
+        problem,
+        List.copyOf(pins),
+        behind,
+        isStoreUnread,
+        transit.recentBytes());
   }
 
   /// The pins of other clusters on the objects that this one sweeps.

@@ -85,6 +85,21 @@ final class NewSettingsTest {
   }
 
   @Test
+  void storeTransitNeedsAnObjectStore() {
+    foundCluster(FeatureLevel.HIGHEST);
+    var update = List.of(new ConfigUpdate("floe.transit", "store"));
+
+    assertThat(
+            List.of(
+                create(Map.of("floe.transit", " store ")),
+                alter("floe.transit", "store"),
+                changes.alterBrokerSettings(null, update, true).toCompletableFuture().join()))
+        .map(AdminResult::toString)
+        .allMatch(text -> text.contains("set floe.tiering.url on every node"));
+    assertThat(create(Map.of("floe.transit", "direct"))).isEqualTo(AdminResult.DONE);
+  }
+
+  @Test
   void anEarlierMistakeIsReportedFirst() {
     foundCluster(FeatureLevel.MIRRORS);
     assertThat(create(Map.of("cleanup.policy", "x", "floe.table", "off")))

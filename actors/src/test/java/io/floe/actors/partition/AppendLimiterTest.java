@@ -3,6 +3,7 @@ package io.floe.actors.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.metrics.TrafficMetrics;
+import io.floe.actors.transit.Passage;
 import io.floe.api.admin.ClusterHealth.Finding;
 import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.AppendResult;
@@ -27,7 +28,15 @@ final class AppendLimiterTest {
       new AppendLimiter(ID, 150, new TrafficMetrics(refusals).of(ID.topic()));
 
   private PartitionCommand.Append send(int bytes) {
-    limiter.send(router.getRef(), ByteBuffer.allocate(bytes), INFO, 0, null, () -> {}, _ -> {});
+    limiter.send(
+        router.getRef(),
+        ByteBuffer.allocate(bytes),
+        INFO,
+        0,
+        null,
+        Passage.DIRECT,
+        () -> {},
+        _ -> {});
     return (PartitionCommand.Append) router.receiveMessage();
   }
 

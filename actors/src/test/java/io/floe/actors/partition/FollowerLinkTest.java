@@ -55,6 +55,7 @@ class FollowerLinkTest {
         1,
         FollowerSettings.DEFAULT,
         segment,
+        null,
         file,
         Runnable::run,
         later::add,

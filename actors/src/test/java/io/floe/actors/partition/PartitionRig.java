@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.metrics.TrafficMetrics;
+import io.floe.actors.transit.Transit;
 import io.floe.api.jobs.Jobs;
 import io.floe.api.log.AppendResult;
 import io.floe.consensus.metadata.core.CommandResult;
@@ -115,7 +116,8 @@ final class PartitionRig {
             new ReplicationMetrics(),
             new PartitionTransactions(() -> verifier, System::nanoTime),
             () -> clock.now(),
-            new Jobs(Thread::new));
+            new Jobs(Thread::new),
+            new Transit(new NodeId(1), MetadataState.EMPTY));
     PartitionState state = new PartitionState(id, record());
     router =
         kit.spawn(

@@ -10,6 +10,7 @@ import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.actors.replication.ReplicaFinalizer;
+import io.floe.actors.transit.Transit;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.consensus.BrokenInvariant;
@@ -21,11 +22,13 @@ import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.consensus.replication.core.WriterTrace;
 import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
+import io.floe.model.NodeId;
 import io.floe.model.ProcessIncarnation;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.BatchKind;
 import io.floe.model.metadata.CompactionState;
+import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.RecordAges;
 import io.floe.model.metadata.SegmentRecord;
@@ -235,7 +238,8 @@ class PartitionRouterTest {
             new ReplicationMetrics(),
             mine.transactions(),
             mine.clock(),
-            mine.jobs());
+            mine.jobs(),
+            new Transit(new NodeId(1), MetadataState.EMPTY));
     rig.served =
         ServedPartition.of(
             others,

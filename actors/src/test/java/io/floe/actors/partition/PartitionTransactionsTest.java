@@ -192,7 +192,7 @@ class PartitionTransactionsTest {
     long age = PartitionRig.AGE.toMillis();
     rig.router.tell(
         new PartitionCommand.SettingsChanged(
-            new PartitionSettings(1 << 20, age, Long.MAX_VALUE, false, true, false)));
+            new PartitionSettings(1 << 20, age, Long.MAX_VALUE, false, true, false, false)));
     acked(rig.append("plain"), 0);
     refused(append("a", 0, 0), AppendResult.Reason.OVERLOADED);
 

@@ -112,7 +112,8 @@ class SegmentWriterTest {
                     WriterSettings.DEFAULT,
                     WriterTrace.NONE),
                 false,
-                new PartitionSettings(1 << 20, PartitionRig.AGE.toMillis(), 2, true, false, false),
+                new PartitionSettings(
+                    1 << 20, PartitionRig.AGE.toMillis(), 2, true, false, false, false),
                 router.getRef()));
     rig.store.automatic();
     acked(append(writer, "one", 0), 0);
@@ -160,7 +161,8 @@ class SegmentWriterTest {
                     WriterSettings.DEFAULT,
                     WriterTrace.NONE),
                 false,
-                new PartitionSettings(1 << 20, PartitionRig.AGE.toMillis(), 1, false, true, false),
+                new PartitionSettings(
+                    1 << 20, PartitionRig.AGE.toMillis(), 1, false, true, false, false),
                 router.getRef()));
     rig.store.automatic();
     acked(append(writer, "one", 0), 0);

@@ -591,10 +591,16 @@ class ServedPartitionTest {
     served.state().replicaDurable(open, 1, 12);
     served.state().replicaDurable(open, 2, 20);
     assertThat(served.holders(11)).containsExactly(new NodeId(2), new NodeId(3));
-    assertThat(served.holders(12)).containsExactly(new NodeId(3));
+    assertThat(served.holders(12))
+        .as("the second gets this record next")
+        .containsExactly(new NodeId(2), new NodeId(3));
+    assertThat(served.state().holders(12, System.nanoTime() + TimeUnit.SECONDS.toNanos(6)))
+        .as("unless it is stuck")
+        .containsExactly(new NodeId(3));
+    assertThat(served.holders(13)).containsExactly(new NodeId(3));
     assertThat(served.holders(20)).as("not committed").isEmpty();
     served.state().replicaDurable(open, 2, 10);
-    assertThat(served.holders(12)).as("it came back with less").isEmpty();
+    assertThat(served.holders(13)).as("it came back with less").isEmpty();
     served.state().moved();
     assertThat(served.holders(5)).as("others know now").isEmpty();
   }

@@ -11,6 +11,7 @@ import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.actors.replication.DataPlane;
 import io.floe.actors.replication.ReplicationRig;
+import io.floe.actors.transit.Transit;
 import io.floe.api.jobs.Jobs;
 import io.floe.api.log.AppendResult;
 import io.floe.consensus.metadata.core.MetadataCommand;
@@ -159,7 +160,8 @@ class WriterWithCopiesTest {
         new ReplicationMetrics(),
         new PartitionTransactions(ManualVerifier::new, System::nanoTime),
         ClusterClock.SYSTEM,
-        new Jobs(Thread::new));
+        new Jobs(Thread::new),
+        new Transit(new NodeId(1), MetadataState.EMPTY));
   }
 
   private ActorRef<SegmentWriterCommand> writer(

@@ -6,6 +6,7 @@ import static io.floe.actors.replication.ReplicationRig.fake;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.TestKits;
+import io.floe.actors.transit.Transit;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
 import io.floe.consensus.replication.message.Envelope;
 import io.floe.consensus.replication.message.EnvelopeBuilder;
@@ -28,6 +29,7 @@ import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.ChainDigest;
 import io.floe.model.batch.Compression;
 import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.MetadataState;
 import io.floe.storage.BatchRun;
 import io.floe.storage.OpenSegment;
 import io.floe.storage.SegmentStore;
@@ -274,7 +276,8 @@ class DataPlaneEnvelopesTest {
             new ReadableEnds(),
             Runnable::run,
             () -> FeatureLevel.HIGHEST,
-            cause -> {});
+            cause -> {},
+            new Transit(new NodeId(1), MetadataState.EMPTY));
     ActorRef<ReplicaCommand> replica =
         kit.spawn(
             SegmentReplica.create(

@@ -11,11 +11,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.actors.TestKits;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
+import io.floe.actors.transit.Transit;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.LivenessView;
 import io.floe.consensus.replication.message.ReplicationMessage.Fetch;
 import io.floe.consensus.replication.message.ReplicationMessage.FetchRefused;
 import io.floe.consensus.replication.message.ReplicationMessage.Fetched;
+import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
@@ -129,7 +131,8 @@ class RepairerTest {
             BYTES_PER_SECOND,
             new ScrubSettings(Duration.ZERO, 1, 1, dir),
             cause -> {},
-            new ReplicationMetrics());
+            new ReplicationMetrics(),
+            new Transit(new NodeId(1), MetadataState.EMPTY));
     Behavior<Repairer.Command> repairer =
         Repairer.create(
             parts,

@@ -7,6 +7,7 @@ import static io.floe.actors.replication.ReplicationRig.sealedOn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.TestKits;
+import io.floe.actors.transit.Transit;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -77,7 +78,8 @@ class ReplicaHostTest {
                 new ReadableEnds(),
                 Runnable::run,
                 state::featureLevel,
-                cause -> done.add("fatal " + cause)),
+                cause -> done.add("fatal " + cause),
+                new Transit(new NodeId(1), MetadataState.EMPTY)),
             fake(
                 ReplicaHost.Node.class,
                 (method, arguments) -> method.equals("isCopying") && copied.equals(arguments[0])),

@@ -10,13 +10,17 @@ import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
 import io.floe.actors.partition.Footers;
 import io.floe.actors.partition.ObjectSegments;
+import io.floe.actors.transit.Stubs;
+import io.floe.actors.transit.Transit;
 import io.floe.api.jobs.Jobs;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.replication.core.repair.CopyPacer;
 import io.floe.consensus.replication.core.replica.ReplicaEvent;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.Disposition;
 import io.floe.consensus.replication.core.replica.ReplicaStart;
+import io.floe.consensus.replication.message.BlockRef;
 import io.floe.consensus.replication.message.OffsetRange;
+import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.ReplicationMessage.Acks;
 import io.floe.consensus.replication.message.ReplicationMessage.Append;
 import io.floe.consensus.replication.message.ReplicationMessage.AskStatus;
@@ -29,6 +33,7 @@ import io.floe.consensus.replication.message.ReplicationMessage.Recover;
 import io.floe.consensus.replication.message.ReplicationMessage.Recovered;
 import io.floe.consensus.replication.message.ReplicationMessage.Status;
 import io.floe.consensus.replication.message.SegmentDescription;
+import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
@@ -37,6 +42,7 @@ import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.ChainDigest;
 import io.floe.model.batch.Compression;
 import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.ReplicationThrottle;
 import io.floe.model.metadata.SegmentState;
 import io.floe.storage.BatchRun;
@@ -366,7 +372,8 @@ class ReplicaSyncTest {
         1 << 20,
         new ScrubSettings(Duration.ZERO, 1, 1, dir.resolve("scrubbed")),
         FATAL::add,
-        new ReplicationMetrics());
+        new ReplicationMetrics(),
+        new Transit(new NodeId(1), MetadataState.EMPTY));
   }
 
   /// Starts the replica with what the store holds, and waits until it hears the other node.
@@ -399,6 +406,22 @@ class ReplicaSyncTest {
     return replica;
   }
 
+  @Test
+  void aNodeWithoutAnObjectStoreAnswersStubsWithANack() throws InterruptedException {
+    var _ = follower();
+
+    peer.send(
+        new ReplicationMessage.AppendStubs(
+            new Append(id, EPOCH, 0, 1, ChainDigest.start(id.value()), digest, 0),
+            new BlockRef(OTHER.id(), 1, 0, 0, 0, batch.remaining(), 0)),
+        Stubs.of(batch, 0, EPOCH, 0));
+
+    assertThat(peer.next(ReplicationMessage.Nack.class).reason())
+        .isEqualTo(ReplicationMessage.Nack.Reason.GAP);
+    sendAppend();
+    assertThat(peer.next(Acks.class).segments().getFirst().endOffset()).isEqualTo(1);
+  }
+
   private ReplicaShared shared() {
     return new ReplicaShared(
         store,
@@ -410,7 +433,8 @@ class ReplicaSyncTest {
         new ReadableEnds(),
         ForkJoinPool.commonPool(),
         level::get,
-        FATAL::add);
+        FATAL::add,
+        new Transit(new NodeId(1), MetadataState.EMPTY));
   }
 
   private ActorRef<ReplicaCommand> follower() throws InterruptedException {

@@ -8,8 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.actors.TestKits;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
+import io.floe.actors.transit.Transit;
 import io.floe.api.admin.VerificationReport;
 import io.floe.consensus.node.SealEvent;
+import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
@@ -130,7 +132,8 @@ class ReplicationStartTest {
             1 << 20,
             new ScrubSettings(Duration.ZERO, 1, 1, dir.resolve("scrubbed")),
             cause -> {},
-            new ReplicationMetrics()),
+            new ReplicationMetrics(),
+            new Transit(new NodeId(1), MetadataState.EMPTY)),
         fake(Replication.Writers.class, (method, arguments) -> null),
         state,
         Set.of(SELF.id()),

@@ -8,8 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.TestKits;
 import io.floe.actors.metrics.ReplicationMetrics;
+import io.floe.actors.transit.Transit;
 import io.floe.api.admin.VerificationReport;
 import io.floe.consensus.metadata.core.MetadataCommand;
+import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
@@ -82,7 +84,8 @@ class ScrubbingTest {
             1 << 20,
             new ScrubSettings(Duration.ZERO, 1, 1, dir.resolve("scrubbed")),
             cause -> {},
-            new ReplicationMetrics());
+            new ReplicationMetrics(),
+            new Transit(new NodeId(1), MetadataState.EMPTY));
     ActorRef<Scrubbing.Command> scrubbing =
         kit.spawn(
             Scrubbing.create(parts, () -> metadata, reported::add, (id, segment, reason) -> {}));

@@ -15,6 +15,9 @@ public record TopicId(UUID value) implements Comparable<TopicId> {
   /// The id of the internal topic `__share_group_state`, whose name feature level 8 reserves.
   public static final TopicId SHARE_GROUP_STATE = new TopicId(new UUID(0, 0x736873));
 
+  /// Stands for a topic in the keys of parcels, which hold the batches of many topics.
+  public static final TopicId PARCELS = new TopicId(new UUID(0, 0x706172));
+
   @Override
   public int compareTo(TopicId other) {
     int high =

@@ -9,6 +9,7 @@ import io.floe.http.v1.admin.TieringOverview;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,6 +63,9 @@ final class TieringStatusCommand implements Runnable {
     lines.add(
         "last sweep  "
             + (status.lastSweepAt() == null ? "none" : "began " + time(status.lastSweepAt())));
+    if (status.transitBytes() != null && !status.transitBytes().isEmpty()) {
+      lines.add("transit     " + transit(status.transitBytes()));
+    }
     String noPins = status.storeUnread() ? "unknown" : "none";
     lines.add(
         "pinned by   " + (status.pins().isEmpty() ? noPins : String.join(", ", status.pins())));
@@ -86,6 +90,20 @@ final class TieringStatusCommand implements Runnable {
     }
     lines.addAll(table.lines());
     return lines;
+  }
+
+  static String transit(Map<String, Long> bytes) {
+    long total = bytes.values().stream().mapToLong(Long::longValue).sum();
+    List<String> direct =
+        bytes.entrySet().stream()
+            .filter(each -> !each.getKey().equals("store"))
+            .map(each -> each.getKey() + " " + Sizes.describe(each.getValue()))
+            .toList();
+    return "%s%% of this node's %s in the last minute went through the store%s"
+        .formatted(
+            100 * bytes.getOrDefault("store", 0L) / Math.max(1, total),
+            Sizes.describe(total),
+            direct.isEmpty() ? "" : "; directly: " + String.join(", ", direct));
   }
 
   private static void addIfAny(List<String> lines, String label, List<String> names) {

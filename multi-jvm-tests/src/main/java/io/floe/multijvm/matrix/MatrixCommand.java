@@ -109,6 +109,7 @@ public final class MatrixCommand implements Callable<Integer> {
               + " a share group whose workers crash and stall (queues, queues-transactions,"
               + " queues-compaction),"
               + " one of these with its topics in a directory or an S3 server (such as tiered-log and s3-log),"
+              + " large records that replicate through the S3 server (transit-large),"
               + " schema registrations (schemas), a mirror of another node (mirror),"
               + " all features at once, secured and with two disks a node (everything),"
               + " or another one in each run (${DEFAULT-VALUE}, the default).",

@@ -14,6 +14,7 @@ import io.floe.multijvm.workload.SchemaWorkload;
 import io.floe.multijvm.workload.TieredWorkload;
 import io.floe.multijvm.workload.TopicWorkload;
 import io.floe.multijvm.workload.TransactionWorkload;
+import io.floe.multijvm.workload.TransitWorkload;
 import io.floe.multijvm.workload.Workload;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,6 +43,7 @@ final class Workloads {
           "queues-compaction",
           "tiered-queues",
           "s3-log",
+          TransitWorkload.LARGE,
           "schemas",
           "mirror",
           EverythingWorkload.NAME);
@@ -80,6 +82,7 @@ final class Workloads {
       case "queues" -> new QueueWorkload(QueueWorkload.Variant.PLAIN);
       case "queues-transactions" -> new QueueWorkload(QueueWorkload.Variant.TRANSACTIONAL);
       case "queues-compaction" -> new QueueWorkload(QueueWorkload.Variant.COMPACTED);
+      case TransitWorkload.LARGE -> TransitWorkload.large();
       case "schemas" -> new SchemaWorkload(150);
       case "mirror" -> new MirrorWorkload(100);
       case EverythingWorkload.NAME -> new EverythingWorkload();

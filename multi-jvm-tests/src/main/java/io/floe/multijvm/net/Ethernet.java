@@ -34,6 +34,7 @@ public final class Ethernet {
   static final String QUEUE = "pfifo limit 10000";
 
   private static final String LOSS_TABLE = "table bridge loss";
+  private static final String COUNT_TABLE = "table bridge racks";
 
   private final Namespaces network;
   private final List<Integer> nodes;
@@ -126,18 +127,69 @@ public final class Ethernet {
 
   /// Ends [#beginLoss].
   public Loss endLoss() throws IOException {
-    Map<String, Long> packets = new HashMap<>();
-    String listed = inHub("", "nft", "-j", "list counters " + LOSS_TABLE);
-    for (JsonNode item : JSON.readTree(listed).path("nftables")) {
-      JsonNode counter = item.path("counter");
-      packets.put(counter.path("name").asText(), counter.path("packets").asLong());
-    }
-    inHub("", "nft", "delete " + LOSS_TABLE);
-    setSegmentation(true);
+    Map<String, Long> packets = endTable(LOSS_TABLE, "packets");
     return new Loss(
         packets.getOrDefault("passing", 0L),
         packets.getOrDefault("dropped", 0L),
         packets.getOrDefault("oversized", 0L));
+  }
+
+  /// Bytes of IP packets.
+  ///
+  /// @param ofClients between the clients and the nodes outside their rack
+  public record Crossings(long betweenNodes, long ofClients) {}
+
+  /// Counts the bytes between racks, where each node has its own.
+  ///
+  /// @param clientsRack the node in the clients' rack
+  /// @param storePort of the object store, whose traffic is free
+  public void beginCount(int clientsRack, int storePort) throws IOException {
+    setSegmentation(false);
+    inHub(
+        """
+        %1$s {
+          counter nodes {}
+          counter clients {}
+          chain forward {
+            type filter hook forward priority 0;
+            ether type != ip accept
+            oifname "%2$s" tcp dport %4$d accept
+            iifname "%2$s" tcp sport %4$d accept
+            iifname "%2$s" oifname "%3$s" accept
+            iifname "%3$s" oifname "%2$s" accept
+            iifname "%2$s" counter name clients accept
+            oifname "%2$s" counter name clients accept
+            counter name nodes
+          }
+        }
+        """
+            .formatted(
+                COUNT_TABLE,
+                Namespaces.port(Network.CLIENTS),
+                Namespaces.port(clientsRack),
+                storePort),
+        "nft",
+        "-f",
+        "-");
+  }
+
+  /// Ends [#beginCount].
+  public Crossings endCount() throws IOException {
+    Map<String, Long> bytes = endTable(COUNT_TABLE, "bytes");
+    return new Crossings(bytes.getOrDefault("nodes", 0L), bytes.getOrDefault("clients", 0L));
+  }
+
+  /// Deletes a table, and returns one field of each of its counters.
+  private Map<String, Long> endTable(String table, String field) throws IOException {
+    Map<String, Long> values = new HashMap<>();
+    String listed = inHub("", "nft", "-j", "list counters " + table);
+    for (JsonNode item : JSON.readTree(listed).path("nftables")) {
+      JsonNode counter = item.path("counter");
+      values.put(counter.path("name").asText(), counter.path(field).asLong());
+    }
+    inHub("", "nft", "delete " + table);
+    setSegmentation(true);
+    return values;
   }
 
   private void setSegmentation(boolean isOn) throws IOException {

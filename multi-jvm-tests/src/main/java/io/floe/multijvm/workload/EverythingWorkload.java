@@ -34,8 +34,10 @@ public final class EverythingWorkload implements Workload {
           new SchemaWorkload(800),
           new MirrorWorkload(800),
           new QueueWorkload(QueueWorkload.Variant.PLAIN, 4, 600),
-          TableWorkload.appending(TieredWorkload.onS3(new TransactionWorkload(1_000))),
-          TableWorkload.upserting(TieredWorkload.onS3(new CompactionWorkload(1_500))));
+          TableWorkload.appending(
+              TieredWorkload.onS3(new TransitWorkload(new TransactionWorkload(1_000), false))),
+          TableWorkload.upserting(
+              TieredWorkload.onS3(new TransitWorkload(new CompactionWorkload(1_500), false))));
 
   @Override
   public String name() {

@@ -103,13 +103,12 @@ public record TieredWorkload(Workload clients, @Nullable Path store) implements 
     };
   }
 
-  private static MetadataState metadata(TestCluster cluster)
-      throws IOException, InterruptedException {
+  static MetadataState metadata(TestCluster cluster) throws IOException, InterruptedException {
     return Tool.retry(cluster, cluster.ids().iterator().next(), LIMIT, StoredSegments::metadata);
   }
 
   /// Without the internal ones.
-  private static Set<String> topics(MetadataState metadata) {
+  static Set<String> topics(MetadataState metadata) {
     return metadata.topics().stream()
         .map(TopicRecord::name)
         .filter(name -> !name.startsWith("__"))
@@ -148,7 +147,7 @@ public record TieredWorkload(Workload clients, @Nullable Path store) implements 
     }
   }
 
-  private static AlterConfigOp set(String name, String value) {
+  static AlterConfigOp set(String name, String value) {
     return new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
   }
 

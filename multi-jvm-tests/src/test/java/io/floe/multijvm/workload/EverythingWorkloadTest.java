@@ -28,21 +28,22 @@ final class EverythingWorkloadTest {
     assertThat(workload.check(List.of()))
         .filteredOn(finding -> finding.rule().equals("not exercised"))
         .extracting(Finding::key)
-        .containsExactly("schemas", "mirror", "queues", "s3-transactions", "s3-compaction");
+        .containsExactly(
+            "schemas", "mirror", "queues", "s3-transit-transactions", "s3-transit-compaction");
   }
 
   @Test
   void theTablesOfBothPartsAreJudged() {
     History history = History.inMemory();
-    History ledger = history.part("s3-transactions");
+    History ledger = history.part("s3-transit-transactions");
     ledger.ok(ledger.invoke("final", 0, TransactionCheck.FINAL, "0", ""), "");
-    History keys = history.part("s3-compaction");
+    History keys = history.part("s3-transit-compaction");
     keys.ok(keys.invoke("final", 0, CompactionCheck.FINAL, "table-0", ""), "");
 
     assertThat(workload.check(history.events()))
         .filteredOn(finding -> finding.rule().equals("table unread"))
         .extracting(Finding::key)
-        .containsExactly("s3-transactions: 0", "s3-compaction: table-0");
+        .containsExactly("s3-transit-transactions: 0", "s3-transit-compaction: table-0");
   }
 
   /// The checkers of compaction and of the mirror read the same functions.

@@ -139,6 +139,9 @@ final class ClusterFixtureWriter implements AutoCloseable {
         set(kafka, KafkaClients.topic(topic), "remote.storage.enable", "true");
         set(kafka, KafkaClients.topic(topic), "local.retention.bytes", "0");
       }
+      if (level >= 12) {
+        set(kafka, KafkaClients.topic("orders"), "floe.transit", "store");
+      }
       long writtenMillis = System.currentTimeMillis();
       Await.until(
           "all but the newest segments to be evicted, and some later restore points",

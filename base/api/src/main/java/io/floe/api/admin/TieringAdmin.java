@@ -1,6 +1,7 @@
 package io.floe.api.admin;
 
 import io.floe.api.Caller;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -55,7 +56,8 @@ public interface TieringAdmin {
     @Override
     public CompletionStage<TieringStatus> status(Caller caller) {
       return CompletableFuture.completedStage(
-          new TieringStatus(null, NOT_CONFIGURED, List.of(), List.of(), true));
+          new TieringStatus(
+              null, NOT_CONFIGURED, List.of(), List.of(), true, Collections.emptySortedMap()));
     }
 
     @Override

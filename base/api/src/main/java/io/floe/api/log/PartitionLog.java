@@ -58,8 +58,8 @@ public interface PartitionLog {
   /// the partition by now.
   CompletionStage<Boolean> confirmLeadership();
 
-  /// Other nodes whose replica has the record at `offset`, as the writer knows: they may be read
-  /// instead ([Log#replica]).
+  /// The followers that can serve the record at `offset`, or are about to, as far as the writer
+  /// knows. They may be read instead ([Log#replica]).
   List<NodeId> holders(long offset);
 
   /// Appends one validated batch. Never blocks; batches of one caller to one partition keep their

@@ -57,6 +57,16 @@ public enum Metric {
   TIERING_EVICTED_SEGMENTS_TOTAL(Type.COUNTER, "Segments whose eviction this node proposed."),
   TIERING_SWEPT_OBJECTS_TOTAL(Type.COUNTER, "Objects that this node's sweeps deleted."),
   TIERING_CACHE_BYTES(Type.GAUGE, "Memory in use for reads from the object store."),
+  TRANSIT_BYTES_TOTAL(
+      Type.COUNTER,
+      "Bytes that topics with floe.transit=store replicated from this node to other racks.",
+      "route",
+      "cause"),
+  TRANSIT_PUT_SECONDS(Type.HISTOGRAM, "The time to upload a parcel."),
+  TRANSIT_GET_SECONDS(Type.HISTOGRAM, "The time to download a block of a parcel."),
+  TRANSIT_STORE_IN_USE(
+      Type.GAUGE, "1 while this node replicates through the object store, else 0."),
+  TRANSIT_BUFFER_BYTES(Type.GAUGE, "Memory in use for parcels and their blocks."),
   RESTORE_POINT_TIMESTAMP_SECONDS(
       Type.GAUGE, "The time of the newest restore point, in seconds since the epoch."),
   RESTORE_POINT_BEHIND_PARTITIONS(

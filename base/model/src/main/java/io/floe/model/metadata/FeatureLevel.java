@@ -65,8 +65,7 @@ public enum FeatureLevel {
       "The metadata log and its snapshots use format version 13.",
       "Mirrors can copy the topics of another cluster."),
 
-  /// Every format and rule that release 0.4.0 adds. It is released, so a further change needs level
-  /// 12.
+  /// Every format and rule that release 0.4.0 adds.
   RELEASE_0_4(
       11,
       "The metadata log and its snapshots use format version 14.",
@@ -79,10 +78,13 @@ public enum FeatureLevel {
           + " nested messages differently get different ids.",
       "Mirrors copy the start offsets of share groups, jump over wide offset gaps, and follow a"
           + " compacted source that has lost batches or epochs.",
-      "Topics can have Iceberg tables (floe.table) and schema validation (floe.schema.validation).");
+      "Topics can have Iceberg tables (floe.table) and schema validation (floe.schema.validation)."),
+
+  /// Every format and rule that release 0.5.0 adds.
+  RELEASE_0_5(12, "Topics accept floe.transit=store, and replicate through the object store.");
 
   /// The highest level that this release supports.
-  public static final FeatureLevel HIGHEST = RELEASE_0_4;
+  public static final FeatureLevel HIGHEST = RELEASE_0_5;
 
   private final int number;
 

@@ -8,6 +8,9 @@ final class TieringConfigRules {
   private TieringConfigRules() {}
 
   static @Nullable String problem(TopicRecord topic) {
+    if (topic.isInternal() && topic.hasStoreTransit()) {
+      return "topic %s is internal and cannot have floe.transit=store".formatted(topic.name());
+    }
     if (!topic.isTiered()) {
       return null;
     }

@@ -19,6 +19,9 @@ public final class TopicConfigs {
   /// The value of [#FLOE_DURABILITY] with which the sync follows the ack.
   public static final String WRITTEN = "written";
 
+  /// The value of [#FLOE_TRANSIT] with which records cross between racks through the object store.
+  public static final String THROUGH_STORE = "store";
+
   /// The value of [#FLOE_WRITER_ROTATION] with which each roll of a full segment changes the
   /// writer.
   public static final String AT_EACH_ROLL = "roll";
@@ -114,6 +117,17 @@ public final class TopicConfigs {
           Long.MAX_VALUE,
           "Records after which the open segment is sealed and the next one opened. A batch is never"
               + " cut: the segment may end with more.");
+  public static final TopicConfig FLOE_TRANSIT =
+      TopicConfig.word(
+          "floe.transit",
+          FeatureLevel.RELEASE_0_5,
+          ValueType.STRING,
+          "direct",
+          List.of("direct", THROUGH_STORE),
+          "How records reach replicas in other racks: directly, or through the object store at"
+              + " floe.tiering.url, which avoids the price of traffic between zones and adds some"
+              + " hundred milliseconds to each write. Needs feature level 12.");
+
   public static final TopicConfig FLOE_WRITER_ROTATION =
       TopicConfig.word(
           "floe.writer.rotation",
@@ -322,6 +336,7 @@ public final class TopicConfigs {
           DELETE_RETENTION_MS,
           FLOE_DURABILITY,
           FLOE_SEGMENT_RECORDS,
+          FLOE_TRANSIT,
           FLOE_WRITER_ROTATION,
           ReplicationThrottle.FOLLOWER.replicas(),
           ReplicationThrottle.LEADER.replicas(),

@@ -123,6 +123,11 @@ public record TopicRecord(
     return isTiered() && !Boolean.parseBoolean(config(TopicConfigs.REMOTE_LOG_COPY_DISABLE));
   }
 
+  /// Whether its records reach replicas in other racks through the object store.
+  public boolean hasStoreTransit() {
+    return config(TopicConfigs.FLOE_TRANSIT).equals(TopicConfigs.THROUGH_STORE);
+  }
+
   /// Whether a record is acknowledged when the ack quorum has written it, and synced later.
   public boolean isSyncedLater() {
     return config(TopicConfigs.FLOE_DURABILITY).equals(TopicConfigs.WRITTEN);

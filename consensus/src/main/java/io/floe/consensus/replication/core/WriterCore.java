@@ -61,6 +61,8 @@ public final class WriterCore {
   /// When an ack quorum of replicas reached the end offset during a roll; -1 until then.
   private long drainedNanos = -1;
 
+  private long rollGraceNanos;
+
   /// When the high watermark last advanced, or when the writer began to wait for it.
   private long progressNanos;
 
@@ -115,6 +117,7 @@ public final class WriterCore {
     this.gate = gate;
     this.settings = settings;
     this.trace = trace;
+    rollGraceNanos = settings.rollGraceNanos();
     inflight = new PendingAppends(settings.inflightBatchesMax(), settings.inflightBytesMax());
     ends = new ReplicaEnds(segment);
     leadership = new LeadershipChecks(segment, settings);
@@ -133,6 +136,12 @@ public final class WriterCore {
         "I8 ChainContiguous",
         "successor does not go on");
     return new WriterCore(nextSegment, producers, firstBatchGate, gate, settings, trace);
+  }
+
+  /// Makes this segment's roll wait ten times as long for the last follower, which may be
+  /// downloading its batches. If it were left out, a repair would send the whole segment directly.
+  public void extendRollGrace() {
+    rollGraceNanos = 10 * settings.rollGraceNanos();
   }
 
   public SegmentRecord segment() {
@@ -557,7 +566,7 @@ public final class WriterCore {
     if (drainedNanos < 0) {
       drainedNanos = Math.max(0, nowNanos);
     }
-    boolean isInGracePeriod = nowNanos - drainedNanos < settings.rollGraceNanos();
+    boolean isInGracePeriod = nowNanos - drainedNanos < rollGraceNanos;
     if (isInGracePeriod && ends.hasFollowerCatchingUp(endOffset)) {
       return; // Wait for the other followers, because one that is left out needs a repair later.
     }

@@ -100,6 +100,9 @@ public final class ReplicationCodec {
   /// Several messages; see [Envelope]. Only from feature level 6.
   static final int ENVELOPE = 24;
 
+  /// Only from feature level 12.
+  private static final int APPEND_STUBS = 25;
+
   private ReplicationCodec() {}
 
   /// An upper bound of what [#encode] writes.
@@ -119,14 +122,16 @@ public final class ReplicationCodec {
     ByteBuffer out = buffer.slice().order(ByteOrder.LITTLE_ENDIAN);
     out.put((byte) VERSION);
     switch (message) {
-      case Append m ->
-          segment(out, APPEND, m.segment())
-              .putInt(m.epoch())
-              .putLong(m.baseOffset())
-              .putLong(m.endOffset())
-              .putLong(m.digestBefore())
-              .putLong(m.digest())
-              .putLong(m.highWatermark());
+      case Append m -> append(out, APPEND, m);
+      case ReplicationMessage.AppendStubs(Append frame, BlockRef block) ->
+          append(out, APPEND_STUBS, frame)
+              .putInt(block.origin().value())
+              .putLong(block.parcel())
+              .putLong(block.sweep())
+              .putLong(block.nonce())
+              .putInt(block.position())
+              .putInt(block.sizeBytes())
+              .putInt(block.crc());
       case HighWatermarks m -> {
         count(out.put((byte) HIGH_WATERMARKS), m.segments().size(), SEGMENTS_MAX);
         for (HighWatermark each : m.segments()) {
@@ -231,6 +236,16 @@ public final class ReplicationCodec {
     buffer.position(buffer.position() + out.position());
   }
 
+  private static ByteBuffer append(ByteBuffer out, int type, Append frame) {
+    return segment(out, type, frame.segment())
+        .putInt(frame.epoch())
+        .putLong(frame.baseOffset())
+        .putLong(frame.endOffset())
+        .putLong(frame.digestBefore())
+        .putLong(frame.digest())
+        .putLong(frame.highWatermark());
+  }
+
   static void element(ByteBuffer out, HighWatermark mark) {
     out.putLong(mark.segment().value()).putLong(mark.highWatermark());
   }
@@ -272,6 +287,10 @@ public final class ReplicationCodec {
   private static ReplicationMessage message(int type, Reader in) {
     return switch (type) {
       case APPEND -> append(in);
+      case APPEND_STUBS ->
+          new ReplicationMessage.AppendStubs(
+              append(in),
+              new BlockRef(in.node(), in.i64(), in.i64(), in.i64(), in.i32(), in.i32(), in.i32()));
       case HIGH_WATERMARKS -> highWatermarks(in);
       case ACKS -> acks(in);
       case NACK ->

@@ -43,6 +43,15 @@ public sealed interface ReplicationMessage {
       long highWatermark)
       implements WithBytes {}
 
+  /// An [Append] whose batch bodies are in the object store. Their stubs follow. Only from feature
+  /// level 12.
+  record AppendStubs(Append frame, BlockRef block) implements WithBytes {
+    @Override
+    public SegmentId segment() {
+      return frame.segment();
+    }
+  }
+
   /// High watermarks of idle segments.
   record HighWatermarks(List<HighWatermark> segments) implements ReplicationMessage {
     public HighWatermarks {

@@ -65,7 +65,7 @@ class ReplicationCodecTest {
         seen.add(kind.getSimpleName());
       }
     }
-    assertThat(seen).hasSize(22);
+    assertThat(seen).hasSize(23);
   }
 
   @Test
@@ -145,6 +145,20 @@ class ReplicationCodecTest {
     assertThatThrownBy(() -> ReplicationCodec.decode(ByteBuffer.wrap(bytes)))
         .isInstanceOf(MalformedMessage.class)
         .hasMessageContaining("version 2");
+  }
+
+  @Test
+  void bytesOfStubsStay() {
+    var message =
+        new ReplicationMessage.AppendStubs(
+            new ReplicationMessage.Append(new SegmentId(1), 2, 3, 4, 5, 6, 7),
+            new BlockRef(new NodeId(8), 9, 10, 11, 12, 13, 14));
+
+    assertThat(HexFormat.of().formatHex(encoded(message)))
+        .startsWith(
+            "0119010000000000000002000000030000000000000004000000000000000500000000000000"
+                + "06000000000000000700000000000000"
+                + "0800000009000000000000000a000000000000000b000000000000000c0000000d0000000e000000");
   }
 
   /// The bytes of version 1, which a node of another release reads too.
@@ -299,6 +313,17 @@ class ReplicationCodecTest {
       return type.getEnumConstants()[draws.nextInt(type.getEnumConstants().length)];
     } else if (type == SegmentDescription.class) {
       return description();
+    } else if (type == ReplicationMessage.Append.class) {
+      return draw(type);
+    } else if (type == BlockRef.class) {
+      return new BlockRef(
+          new NodeId(draws.nextInt(9)),
+          ascending,
+          ascending + 1,
+          draws.nextLong(),
+          5,
+          6,
+          draws.nextInt());
     }
     List<Object> list = new ArrayList<>();
     for (int i = draws.nextInt(5); i > 0; i--) {

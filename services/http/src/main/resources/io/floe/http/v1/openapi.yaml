@@ -2890,7 +2890,7 @@ components:
       required:
         [clusterId, url, problem, topics, remoteSegments, remoteBytes, evictedBytes,
          backlogSegments, points, behind, lastSweepAt, pins, ancestors, retired, paused,
-         untieredTopics, storeUnread]
+         untieredTopics, storeUnread, transitBytes]
       properties:
         clusterId: {type: string}
         url: {type: string, nullable: true, description: "Null if this node has no object store."}
@@ -2905,6 +2905,10 @@ components:
         paused: {type: array, items: {type: string}, description: "Up to 100 tiered topics whose uploads are disabled. No point has their newer records."}
         untieredTopics: {type: integer, description: "How many topics have no records in any point, apart from internal ones."}
         storeUnread: {type: boolean, description: "The object store could not be read, so `pins` and `behind` are unknown."}
+        transitBytes:
+          type: object
+          additionalProperties: {type: integer, format: int64}
+          description: "What topics with `floe.transit=store` replicated from this node to other racks in the last minute: under `store`, or under the cause for going directly."
         lastSweepAt: {type: integer, format: int64, nullable: true, description: "When the last sweep began."}
         pins: {type: array, items: {type: string}, description: "The clusters for which objects are kept."}
         ancestors: {type: array, items: {type: string}, description: "The clusters that this one was restored from."}

@@ -74,7 +74,7 @@ public record Scrape(List<Sample> all) {
   }
 
   public static boolean needsObjectStore(Metric metric) {
-    return metric.name().matches("(TIERING|RESTORE_POINT)_.*");
+    return metric.name().matches("(TIERING|TRANSIT|RESTORE_POINT)_.*");
   }
 
   public static boolean needsMirror(Metric metric) {

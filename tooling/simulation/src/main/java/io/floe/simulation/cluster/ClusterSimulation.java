@@ -23,6 +23,9 @@ import io.floe.simulation.cluster.host.ClusterNetwork;
 import io.floe.simulation.cluster.host.MetadataLog;
 import io.floe.simulation.cluster.host.SimulatedHost;
 import io.floe.simulation.cluster.transaction.ClusterTransactions;
+import io.floe.simulation.cluster.transit.SimulatedTransit;
+import io.floe.simulation.cluster.transit.TransitBug;
+import io.floe.simulation.cluster.transit.TransitCase;
 import io.floe.simulation.transaction.TransactionBug;
 import io.floe.simulation.transaction.TransactionCase;
 import java.util.ArrayList;
@@ -56,6 +59,7 @@ public final class ClusterSimulation {
   final ClusterNetwork network;
   final @Nullable ClusterTransactions transactions;
   public final @Nullable ClusterCompaction compaction;
+  private final @Nullable SimulatedTransit transit;
   final int partitionCount;
   public final MetadataLog log;
   public final int replicationFactor;
@@ -78,20 +82,23 @@ public final class ClusterSimulation {
   /// @param special what else is done, and what is given up for it
   /// @param transactionBug a mistake in the cores of transactions
   /// @param compaction null for a run without compaction, else the mistake to make in it
+  /// @param transit null for a run without replication through the object store, else the mistake
+  ///   to make in it
   public record Plan(
       long seed,
       int steps,
       @Nullable ClusterBug bug,
       Special special,
       TransactionBug transactionBug,
-      @Nullable CompactionBug compaction) {
+      @Nullable CompactionBug compaction,
+      @Nullable TransitBug transit) {
     public Plan(
         long seed,
         int steps,
         @Nullable ClusterBug bug,
         Special special,
         TransactionBug transactionBug) {
-      this(seed, steps, bug, special, transactionBug, null);
+      this(seed, steps, bug, special, transactionBug, null, null);
     }
 
     public Plan(long seed, int steps, @Nullable ClusterBug bug, Special special) {
@@ -104,12 +111,17 @@ public final class ClusterSimulation {
 
     /// The same with a mistake.
     public Plan with(ClusterBug planted) {
-      return new Plan(seed, steps, planted, special, transactionBug, compaction);
+      return new Plan(seed, steps, planted, special, transactionBug, compaction, transit);
     }
 
     /// The same with a compacted topic. See [ClusterCompaction].
     public Plan withCompaction(CompactionBug planted) {
-      return new Plan(seed, steps, bug, special, transactionBug, planted);
+      return new Plan(seed, steps, bug, special, transactionBug, planted, transit);
+    }
+
+    /// The same with racks and `floe.transit=store`. See [SimulatedTransit].
+    public Plan withTransit(TransitBug planted) {
+      return new Plan(seed, steps, bug, special, transactionBug, compaction, planted);
     }
   }
 
@@ -164,7 +176,8 @@ public final class ClusterSimulation {
       Map<ClusterFault, Long> faults,
       Map<ClusterOutcome, Long> outcomes,
       Map<TransactionCase, Long> transactionCases,
-      Map<CompactionCase, Long> compactionCases) {}
+      Map<CompactionCase, Long> compactionCases,
+      Map<TransitCase, Long> transitCases) {}
 
   public ClusterSimulation(
       Plan plan, @Nullable Consumer<String> story, @Nullable Consumer<String> traceLines) {
@@ -182,11 +195,13 @@ public final class ClusterSimulation {
     log = new MetadataLog(world, history, nodes, plan.bug());
     reassigner = new Reassigner(world, log, TOPIC);
     losses = new LossBudget(log, history, nodes, replicationFactor);
-    boolean hasRacks = world.below(2) == 0;
+    boolean hasRacks = world.below(2) == 0 || plan.transit() != null;
     for (int id = 1; id <= count; id++) {
       String rack = hasRacks ? "rack-" + id % RACKS : null;
       nodes.add(new SimulatedHost(world, history, id, rack, nodes, network, log, plan.bug()));
     }
+    transit = plan.transit() == null ? null : new SimulatedTransit(world, plan.transit());
+    nodes.forEach(node -> node.transit = transit);
     if (plan.special() == Special.WRITTEN) {
       nodes.forEach(node -> node.store().syncLater(() -> losses.mayLose(node)));
     }
@@ -285,7 +300,8 @@ public final class ClusterSimulation {
         world.faults(),
         history.outcomes(),
         transactions == null ? Map.of() : transactions.history.cases(),
-        compaction == null ? Map.of() : compaction.history.cases());
+        compaction == null ? Map.of() : compaction.history.cases(),
+        transit == null ? Map.of() : transit.cases());
   }
 
   public void found() {

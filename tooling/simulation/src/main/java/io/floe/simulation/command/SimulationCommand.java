@@ -8,6 +8,8 @@ import io.floe.simulation.cluster.ClusterSimulation;
 import io.floe.simulation.cluster.bug.ClusterBug;
 import io.floe.simulation.cluster.bug.CompactionBug;
 import io.floe.simulation.cluster.compaction.CompactionCase;
+import io.floe.simulation.cluster.transit.TransitBug;
+import io.floe.simulation.cluster.transit.TransitCase;
 import io.floe.simulation.mirror.MirrorBug;
 import io.floe.simulation.mirror.MirrorSimulation;
 import io.floe.simulation.raft.RaftBug;
@@ -54,6 +56,7 @@ import org.jspecify.annotations.Nullable;
 /// `--uninformed-writers`, `--moving-producers`, `--mixed-producers`, `--drains`, `--assignments`,
 /// `--hard-seals`, `--transactions` (of `--cluster`, see [ClusterSimulation.Special]),
 /// `--compaction` (of `--cluster`, alone or with one of those; its bugs are [CompactionBug]),
+/// `--transit` (of `--cluster`, alone or with the others; its bugs are [TransitBug]),
 /// `--crash-signals` (of `--raft` or `--cluster`), `--quiet`.
 public final class SimulationCommand {
   private static final String SHARE_OPTIONS = "--share (--seed N | --seeds A..B) [--bug NAME]";
@@ -67,7 +70,7 @@ public final class SimulationCommand {
           + " | --handovers"
           + " | --single-replica | --assignments | --moving-producers | --hard-seals"
           + " | --mixed-producers | --crash-signals | --transactions]"
-          + " [--compaction]\n       "
+          + " [--compaction] [--transit]\n       "
           + ScaleCommand.OPTIONS
           + "\n       "
           + TieringSeeds.OPTIONS
@@ -94,6 +97,7 @@ public final class SimulationCommand {
   private int steps;
   private boolean isRaft;
   private boolean isCompacted;
+  private boolean hasTransit;
   private ClusterSimulation.Special special = ClusterSimulation.Special.NONE;
   private @Nullable String bug;
   private @Nullable Path traceFile;
@@ -184,6 +188,10 @@ public final class SimulationCommand {
         isCompacted = true;
         continue;
       }
+      if (option.equals("--transit")) {
+        hasTransit = true;
+        continue;
+      }
       if (option.equals("--trims")) {
         beSpecial(ClusterSimulation.Special.TRIMS);
         continue;
@@ -269,6 +277,9 @@ public final class SimulationCommand {
     if (special != ClusterSimulation.Special.NONE && isRaft && !hasCrashSignals()) {
       throw new IllegalArgumentException(special + " is for --cluster");
     }
+    if (hasTransit && isRaft) {
+      throw new IllegalArgumentException("--transit is for --cluster");
+    }
     if (isCompacted && (isRaft || traceFile != null)) {
       throw new IllegalArgumentException("--compaction is for --cluster, without --trace");
     }
@@ -300,6 +311,9 @@ public final class SimulationCommand {
   }
 
   private List<String> namesOfBugs() {
+    if (hasTransit) {
+      return Arrays.stream(TransitBug.values()).skip(1).map(Enum::name).toList();
+    }
     if (isCompacted) {
       return Arrays.stream(CompactionBug.values())
           .filter(each -> each != CompactionBug.NONE)
@@ -336,6 +350,15 @@ public final class SimulationCommand {
       RaftSimulation.Report report = withTrace(trace -> RaftSimulation.run(plan, story, trace));
       return Ran.of(
           report.steps(), report.operations(), RaftFault.of(hasCrashSignals()), report.faults());
+    }
+    if (hasTransit) {
+      ClusterSimulation.Plan plain =
+          new ClusterSimulation.Plan(seed, steps, null, special)
+              .withTransit(bug == null ? TransitBug.NONE : TransitBug.valueOf(bug));
+      ClusterSimulation.Plan plan = isCompacted ? plain.withCompaction(CompactionBug.NONE) : plain;
+      ClusterSimulation.Report report =
+          withTrace(trace -> ClusterSimulation.run(plan, story, trace));
+      return Ran.of(report.steps(), report.acked(), TransitCase.values(), report.transitCases());
     }
     if (isCompacted) {
       CompactionBug planted = bug == null ? CompactionBug.NONE : CompactionBug.valueOf(bug);
@@ -468,6 +491,7 @@ public final class SimulationCommand {
               "again with its story: "
                   + kind()
                   + (isCompacted ? "--compaction " : "")
+                  + (hasTransit ? "--transit " : "")
                   + "--seed "
                   + seed
                   + " --steps "

@@ -13,16 +13,18 @@ import io.floe.model.mirror.MirrorLimits;
 /// @param isWriterRotated whether the next live node writes the successor of a full segment
 /// @param isSyncedLater whether new segments acknowledge before the sync; the open one is unchanged
 /// @param hasTable whether an open segment that is synced later must take no more records
+/// @param hasStoreTransit whether followers in other racks download their batches
 public record PartitionSettings(
     long segmentBytes,
     long segmentAgeMillis,
     long segmentRecords,
     boolean isWriterRotated,
     boolean isSyncedLater,
-    boolean hasTable) {
+    boolean hasTable,
+    boolean hasStoreTransit) {
   /// Settings without a record limit or writer rotation.
   public PartitionSettings(long segmentBytes, long segmentAgeMillis) {
-    this(segmentBytes, segmentAgeMillis, Long.MAX_VALUE, false, false, false);
+    this(segmentBytes, segmentAgeMillis, Long.MAX_VALUE, false, false, false, false);
   }
 
   public PartitionSettings {
@@ -45,6 +47,7 @@ public record PartitionSettings(
         Math.min(MirrorLimits.SPAN_MAX, topic.number(TopicConfigs.FLOE_SEGMENT_RECORDS)),
         topic.config(TopicConfigs.FLOE_WRITER_ROTATION).equals(TopicConfigs.AT_EACH_ROLL),
         topic.isSyncedLater(),
-        TableConfigs.mode(topic) != null);
+        TableConfigs.mode(topic) != null,
+        topic.hasStoreTransit());
   }
 }

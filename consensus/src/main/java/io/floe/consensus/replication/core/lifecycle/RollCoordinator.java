@@ -65,6 +65,14 @@ public final class RollCoordinator {
     this.effects = effects;
     segment = writer.segment();
     self = segment.writer().node();
+    extendGraceIfNeeded();
+  }
+
+  /// Stays in force if the topic changes back, because stubs may still be on their way.
+  private void extendGraceIfNeeded() {
+    if (policy.hasStoreTransit()) {
+      writer.extendRollGrace();
+    }
   }
 
   /// Whether the segment was rolled for its size, so that its successor is likely to be busy.
@@ -137,6 +145,7 @@ public final class RollCoordinator {
 
   public void settingsChanged(PartitionSettings settings, long nowNanos) {
     policy.settingsChanged(settings);
+    extendGraceIfNeeded();
     if (policy.hasRecords()) {
       effects.startAgeTimer(policy.ageRemainingNanos(nowNanos));
     }

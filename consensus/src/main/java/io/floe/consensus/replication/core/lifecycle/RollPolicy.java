@@ -77,6 +77,10 @@ public final class RollPolicy {
     settings = changed;
   }
 
+  boolean hasStoreTransit() {
+    return settings.hasStoreTransit();
+  }
+
   RestartedReplicas restarted() {
     return restarted;
   }

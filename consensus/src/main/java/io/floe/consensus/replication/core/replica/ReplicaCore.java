@@ -176,6 +176,7 @@ public final class ReplicaCore {
       case ReplicaEvent.Prepared e -> prepared(effects);
       case ReplicaEvent.PrepareFailed e -> prepareFailed(effects);
       case ReplicaEvent.AppendReceived e -> append(e, effects);
+      case ReplicaEvent.StubsDropped e -> stubsDropped(e, effects);
       case ReplicaEvent.WriterWrote e -> writerWrote(e);
       case ReplicaEvent.Durable e -> durable(e.endOffset(), effects);
       case ReplicaEvent.HighWatermarkReceived e -> updateHighWatermark(e.highWatermark(), effects);
@@ -239,6 +240,21 @@ public final class ReplicaCore {
   }
 
   // ---- append
+
+  /// Whether a frame continues this replica, so that its batches matter.
+  public boolean isNext(Append frame) {
+    return state == ReplicaState.OPEN && frame.baseOffset() == acceptedEnd;
+  }
+
+  /// Reports a frame that it wanted as lost, so that the writer repeats it at once.
+  private void stubsDropped(ReplicaEvent.StubsDropped event, ReplicaEffects effects) {
+    var empty = new ReplicaEvent.AppendReceived(event.from(), event.frame(), false, 0, false);
+    if (isNext(event.frame())) {
+      nackGap(empty, effects);
+    } else {
+      append(empty, effects);
+    }
+  }
 
   private void append(ReplicaEvent.AppendReceived event, ReplicaEffects effects) {
     Append frame = event.frame();

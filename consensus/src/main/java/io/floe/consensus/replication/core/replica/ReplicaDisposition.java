@@ -2,6 +2,7 @@ package io.floe.consensus.replication.core.replica;
 
 import io.floe.consensus.metadata.core.SegmentRedundancy;
 import io.floe.consensus.replication.core.replica.ReplicaEvent.Disposition;
+import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.ReplicationMessage.Append;
 import io.floe.consensus.replication.message.ReplicationMessage.AskStatus;
 import io.floe.consensus.replication.message.ReplicationMessage.Fence;
@@ -45,6 +46,8 @@ public final class ReplicaDisposition {
   public static @Nullable OfSegment answerForPast(OfSegment message, StoreIncarnation store) {
     return switch (message) {
       case Append append -> new Fenced(append.segment(), store, Fenced.SEALED);
+      case ReplicationMessage.AppendStubs stubs ->
+          new Fenced(stubs.segment(), store, Fenced.SEALED);
       case AskStatus ask -> new Fenced(ask.segment(), store, Fenced.SEALED);
       case LeadershipCheck check ->
           new LeadershipReply(check.segment(), store, check.nonce(), Fenced.SEALED);

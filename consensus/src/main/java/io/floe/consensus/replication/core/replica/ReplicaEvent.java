@@ -29,6 +29,10 @@ public sealed interface ReplicaEvent {
   record AppendReceived(NodeId from, Append frame, boolean isValid, long digest, boolean hasRoom)
       implements ReplicaEvent {}
 
+  /// A frame of stubs whose bodies could not be loaded, or that is not
+  /// [wanted][ReplicaCore#isNext].
+  record StubsDropped(NodeId from, Append frame) implements ReplicaEvent {}
+
   /// The writer on this node gave the store this much. (Its own copy has a core too: for fences.)
   record WriterWrote(long endOffset, long digest) implements ReplicaEvent {}
 

@@ -38,7 +38,9 @@ class RollCoordinatorTest {
   void announcesTheNextWriterOfARotatedTopic() {
     WriterRig rotated =
         new WriterRig(
-            3, 3, new PartitionSettings(1_000, WriterRig.AGE.toMillis(), 1, true, false, false));
+            3,
+            3,
+            new PartitionSettings(1_000, WriterRig.AGE.toMillis(), 1, true, false, false, false));
     rotated.append(1);
     rotated.syncAllReplicas();
     NodeId next = new NodeId((rotated.self().value() + 1) % 3);
@@ -67,6 +69,22 @@ class RollCoordinatorTest {
     rig.tickAfter(SECOND);
     assertThat(rig.proposals.getFirst().items().getFirst().writer().node()).isNotEqualTo(preferred);
     assertThat(rig.deprioritized).containsExactly(preferred);
+  }
+
+  @Test
+  void waitsASecondForAFollowerThatDownloadsItsBatches() {
+    rig.rolls.settingsChanged(
+        new PartitionSettings(1_000, WriterRig.AGE.toMillis(), 3, false, false, false, true), 0);
+    rig.append(1, 2, 3);
+    for (int replica = 0; replica < 2; replica++) {
+      rig.step(new WriterEvent.DurableEnd(rig.core.segment().id(), replica, 3));
+    }
+
+    rig.tickAfter(1);
+    rig.tickAfter(SECOND / 2);
+    assertThat(rig.proposals).isEmpty();
+    rig.tickAfter(SECOND);
+    assertThat(rig.proposals).hasSize(1);
   }
 
   @Test

@@ -145,6 +145,16 @@ class ReplicaCoreTest {
   }
 
   @Test
+  void asksOnceForTheBatchesOfStubsThatItCannotLoad() {
+    ReplicaCore copy = open();
+
+    assertThat(step(copy, new ReplicaEvent.StubsDropped(WRITER, frame(10, 12).frame())))
+        .containsExactly("nack 10 GAP");
+    assertThat(step(copy, new ReplicaEvent.StubsDropped(WRITER, frame(12, 15).frame()))).isEmpty();
+    assertThat(step(copy, frame(10, 15))).containsExactly("append 10 to 15");
+  }
+
+  @Test
   void acksOnlyWhatIsSynced() {
     ReplicaCore copy = open();
     assertThat(step(copy, frame(10, 12, 10))).containsExactly("append 10 to 12");

@@ -128,7 +128,8 @@ final class TieringRoutes {
                 state.topics().stream()
                     .filter(topic -> !topic.isTiered() && !topic.isInternal())
                     .count(),
-            status.isStoreUnread()));
+            status.isStoreUnread(),
+            status.transitBytes()));
   }
 
   private static ApiResponse tiers(Call call) {

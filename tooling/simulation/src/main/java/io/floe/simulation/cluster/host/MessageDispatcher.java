@@ -33,6 +33,7 @@ final class MessageDispatcher {
     NodeId peer = new NodeId(from);
     switch (message) {
       case ReplicationMessage.Append _,
+          ReplicationMessage.AppendStubs _,
           ReplicationMessage.AskStatus _,
           ReplicationMessage.LeadershipCheck _,
           ReplicationMessage.Fence _,
@@ -69,7 +70,7 @@ final class MessageDispatcher {
           ReplicationMessage.RecoverFailed _ ->
           host.seals().step(new SealEvent.FromPeer(peer, (ReplicationMessage.OfSegment) message));
       case ReplicationMessage.Fetch m -> host.fetches.serve(from, m);
-      case ReplicationMessage.Fetched m -> fetched(m, payload.batches());
+      case ReplicationMessage.Fetched m -> fetched(peer, m, payload.batches());
       case ReplicationMessage.FetchRefused m -> {
         RepairShell repair = host.repairOf(m.segment());
         if (repair != null) {
@@ -116,13 +117,13 @@ final class MessageDispatcher {
     }
   }
 
-  private void fetched(Fetched fetched, List<StoredBatch> batches) {
+  private void fetched(NodeId peer, Fetched fetched, List<StoredBatch> batches) {
     RepairShell repair = host.repairOf(fetched.segment());
     ReplicaShell copy = host.replicas.get(fetched.segment());
     if (repair != null) {
       repair.fetched(fetched, batches);
     } else if (copy != null) {
-      copy.fetched(fetched, batches);
+      copy.fetched(peer, fetched, batches);
     }
   }
 }

@@ -41,6 +41,7 @@ import io.floe.simulation.cluster.replica.RouterShell;
 import io.floe.simulation.cluster.replica.SchedulerShell;
 import io.floe.simulation.cluster.replica.SealShell;
 import io.floe.simulation.cluster.transaction.ClusterTransactions;
+import io.floe.simulation.cluster.transit.SimulatedTransit;
 import io.floe.simulation.cluster.writer.AppendRole;
 import io.floe.simulation.cluster.writer.HostWriters;
 import io.floe.simulation.cluster.writer.WriterShell;
@@ -85,6 +86,9 @@ public final class SimulatedHost implements ClusterStore.Listener {
 
   /// Null in a run without compaction.
   public @Nullable ClusterCompaction compaction;
+
+  /// Null in a run without replication through the object store.
+  public @Nullable SimulatedTransit transit;
 
   /// Null in a run in which [MetadataLog] stands in for Raft.
   @Nullable QuorumShell quorum;
@@ -340,7 +344,8 @@ public final class SimulatedHost implements ClusterStore.Listener {
     return inLife(life, action);
   }
 
-  Runnable inLife(long itsLife, Runnable action) {
+  /// The same for a given life.
+  public Runnable inLife(long itsLife, Runnable action) {
     return () -> {
       if (itsLife != life) {
         return;

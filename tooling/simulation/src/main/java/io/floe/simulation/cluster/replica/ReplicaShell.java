@@ -34,6 +34,7 @@ public final class ReplicaShell implements ReplicaEffects {
   public final SegmentDescription segment;
   public final ReplicaCore core;
   private final boolean isWriterHere;
+  private final ReplicaFrames frames;
   private List<StoredBatch> incoming = List.of();
 
   /// Null for a replica that had batches when it started.
@@ -54,6 +55,7 @@ public final class ReplicaShell implements ReplicaEffects {
     this.segment = segment;
     this.isWriterHere = isWriterHere;
     world = node.world;
+    frames = new ReplicaFrames(node, this);
     core =
         new ReplicaCore(
             segment,
@@ -69,10 +71,20 @@ public final class ReplicaShell implements ReplicaEffects {
 
   public void step(ReplicaEvent event) {
     core.step(event, this);
+    frames.afterStep();
   }
 
   /// A frame of the writer.
   void append(NodeId from, Append frame, List<StoredBatch> batches) {
+    frames.addBatches(from, () -> take(from, frame, batches));
+  }
+
+  /// @param batches what the stubs stand for, once their block is loaded
+  void appendStubs(NodeId from, ReplicationMessage.AppendStubs message, List<StoredBatch> batches) {
+    frames.addStubs(from, message, () -> take(from, message.frame(), batches));
+  }
+
+  private void take(NodeId from, Append frame, List<StoredBatch> batches) {
     incoming = batches;
     if (core.state() == ReplicaState.FENCED || core.state() == ReplicaState.RECOVERING) {
       world.count(ClusterFault.APPEND_AFTER_THE_FENCE);
@@ -87,7 +99,11 @@ public final class ReplicaShell implements ReplicaEffects {
   }
 
   /// What was asked for.
-  public void fetched(Fetched fetched, List<StoredBatch> batches) {
+  public void fetched(NodeId from, Fetched fetched, List<StoredBatch> batches) {
+    frames.addBatches(from, () -> take(fetched, batches));
+  }
+
+  private void take(Fetched fetched, List<StoredBatch> batches) {
     incoming = batches;
     step(
         new ReplicaEvent.FetchArrived(

@@ -79,6 +79,7 @@ public final class RouterShell implements ReplicaRouter.Host {
     ReplicaShell replica = Objects.requireNonNull(replicas.get(message.segment()));
     switch (message) {
       case ReplicationMessage.Append m -> replica.append(from, m, payload.batches());
+      case ReplicationMessage.AppendStubs m -> replica.appendStubs(from, m, payload.batches());
       case ReplicationMessage.AskStatus m -> replica.step(new ReplicaEvent.StatusAsked(from));
       case ReplicationMessage.LeadershipCheck m ->
           replica.step(new ReplicaEvent.LeadershipChecked(from, m.nonce()));

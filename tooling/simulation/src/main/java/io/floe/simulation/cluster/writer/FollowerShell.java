@@ -8,14 +8,19 @@ import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.ReplicationMessage.Append;
 import io.floe.consensus.replication.message.SegmentDescription;
+import io.floe.consensus.transit.Route;
+import io.floe.consensus.transit.StubLog;
+import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.simulation.World;
 import io.floe.simulation.cluster.ClusterFault;
 import io.floe.simulation.cluster.disk.StoredBatch;
+import io.floe.simulation.cluster.history.ClusterHistory;
 import io.floe.simulation.cluster.host.ClusterNetwork.Payload;
 import io.floe.simulation.cluster.host.SimulatedHost;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /// The simulator's shell of one [FollowerSender] of a [WriterShell].
 final class FollowerShell implements FollowerEffects {
@@ -34,6 +39,9 @@ final class FollowerShell implements FollowerEffects {
   private final long backlogNanos;
 
   private long backlogEndNanos;
+
+  /// The end of everything that was ever sent.
+  private long sentEnd;
 
   FollowerShell(WriterShell writer, int index) {
     this.writer = writer;
@@ -74,6 +82,46 @@ final class FollowerShell implements FollowerEffects {
       step(new FollowerEvent.NotSent());
       return;
     }
+    if (writer.stubs == null || !isInOtherRack()) {
+      offerBatches(fromOffset, maxBytes);
+      return;
+    }
+    StubLog.Frame<StoredBatch> frame = writer.stubs.plan(fromOffset, maxBytes, sentEnd);
+    Objects.requireNonNull(node.transit).sent(frame.route());
+    if (frame.route() == Route.STORE) {
+      offerStubs(frame);
+    } else {
+      offerBatches(fromOffset, frame.sizeBytes());
+    }
+  }
+
+  private boolean isInOtherRack() {
+    NodeRecord own = node.metadata().node(node.nodeId());
+    NodeRecord other = node.metadata().node(follower.node());
+    return own != null && other != null && own.isOutsideRack(other.rack());
+  }
+
+  private void offerStubs(StubLog.Frame<StoredBatch> frame) {
+    ReplicationMessage.AppendStubs message =
+        frame.header(segment.id(), segment.epoch(), writer.core.highWatermark());
+    Append header = message.frame();
+    ClusterHistory.check(
+        header.baseOffset() >= sentEnd, "P4 BoundedWaits", "%s is repeated with stubs", header);
+    List<StoredBatch> batches =
+        frame.stubs().stream().map(each -> Objects.requireNonNull(each.stub())).toList();
+    for (StoredBatch batch : batches) {
+      Objects.requireNonNull(node.transit).checkStub(message.block(), batch.content());
+    }
+    node.send(follower.node().value(), message, new Payload(batches, null));
+    sent(header.baseOffset(), header.endOffset(), frame.sizeBytes());
+  }
+
+  private void sent(long fromOffset, long endOffset, int sizeBytes) {
+    sentEnd = Math.max(sentEnd, endOffset);
+    step(new FollowerEvent.Sent(fromOffset, endOffset, sizeBytes));
+  }
+
+  private void offerBatches(long fromOffset, int maxBytes) {
     int first = writer.file.countTo(fromOffset);
     List<StoredBatch> batches = new ArrayList<>();
     int bytes = 0;
@@ -100,7 +148,7 @@ final class FollowerShell implements FollowerEffects {
             writer.file.digestOf(first + batches.size()),
             writer.core.highWatermark()),
         new Payload(batches, null));
-    step(new FollowerEvent.Sent(fromOffset, next, bytes));
+    sent(fromOffset, next, bytes);
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.consensus.replication.core.WriterState;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.SegmentDescription;
+import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.PartitionRecord;
@@ -24,6 +25,7 @@ import io.floe.simulation.cluster.history.ClusterHistory;
 import io.floe.simulation.cluster.host.ClusterNetwork.Payload;
 import io.floe.simulation.cluster.host.MetadataLog;
 import io.floe.simulation.cluster.host.SimulatedHost;
+import io.floe.simulation.cluster.transit.ParcelShell;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +64,7 @@ public final class HostWriters {
   private final Map<SegmentId, PartitionId> awaitedTables = new TreeMap<>();
 
   HostRolls rolls;
+  private @Nullable ParcelShell<SimulatedHost.Request> parcels;
 
   public HostWriters(SimulatedHost host) {
     this.host = host;
@@ -78,6 +81,7 @@ public final class HostWriters {
     writersBySegment.clear();
     begun.clear();
     awaitedTables.clear();
+    parcels = null;
     rolls = new HostRolls(host);
   }
 
@@ -331,6 +335,44 @@ public final class HostWriters {
 
   /// Takes a batch to append.
   public void append(PartitionId pid, SimulatedHost.Request request) {
+    boolean isOfClient =
+        request.role() instanceof AppendRole.Plain
+            || request.role() instanceof AppendRole.InTransaction;
+    if (host.transit != null && isOfClient) {
+      parcels().send(pid, request, request.content(), request.batch().sizeBytes());
+    } else {
+      appendNow(pid, request);
+    }
+  }
+
+  /// Of this process, in a run with transit.
+  public ParcelShell<SimulatedHost.Request> parcels() {
+    if (parcels == null) {
+      parcels = new ParcelShell<>(world, Objects.requireNonNull(host.transit), new ParcelHost());
+    }
+    return parcels;
+  }
+
+  private final class ParcelHost implements ParcelShell.Host<SimulatedHost.Request> {
+    private final long life = host.life();
+
+    @Override
+    public NodeId id() {
+      return host.nodeId();
+    }
+
+    @Override
+    public Runnable event(Runnable action) {
+      return host.inLife(life, action);
+    }
+
+    @Override
+    public void append(PartitionId partition, SimulatedHost.Request request) {
+      appendNow(partition, request);
+    }
+  }
+
+  private void appendNow(PartitionId pid, SimulatedHost.Request request) {
     WriterShell writer = writers.get(pid);
     if (writer == null) {
       world.count(ClusterFault.APPEND_TO_NO_WRITER);

@@ -21,6 +21,7 @@ import io.floe.consensus.replication.core.lifecycle.WriterHost;
 import io.floe.consensus.replication.core.lifecycle.WriterRules;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.SegmentDescription;
+import io.floe.consensus.transit.StubLog;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
@@ -41,6 +42,8 @@ import io.floe.simulation.cluster.host.ClusterNetwork.Payload;
 import io.floe.simulation.cluster.host.SimulatedHost;
 import io.floe.simulation.cluster.transaction.ClusterTransactions;
 import io.floe.simulation.cluster.transaction.WriterTransactions;
+import io.floe.simulation.cluster.transit.ParcelShell;
+import io.floe.simulation.cluster.transit.SimulatedTransit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +74,7 @@ public final class WriterShell implements WriterEffects {
   private static final PartitionSettings BY_SIZE = new PartitionSettings(3_000, 200);
 
   private static final PartitionSettings ROTATED =
-      new PartitionSettings(3_000, 200, 20, true, false, false);
+      new PartitionSettings(3_000, 200, 20, true, false, false, false);
 
   final SimulatedHost node;
   final World<ClusterFault> world;
@@ -97,6 +100,10 @@ public final class WriterShell implements WriterEffects {
   private final Map<Long, Consumer<Long>> leaderships = new TreeMap<>();
   final List<SimulatedHost.Request> handedOver = new ArrayList<>();
   final ReplicaFile file;
+
+  /// Null in a run without transit.
+  final @Nullable StubLog<StoredBatch> stubs;
+
   private final int ownReplica;
 
   /// The partition's last segment at an index of the metadata log. Every tick asks for it.
@@ -145,6 +152,10 @@ public final class WriterShell implements WriterEffects {
     } else {
       settings = partition.index() % 3 != 0 && mayRotate ? ROTATED : BY_SIZE;
     }
+    stubs =
+        node.transit == null
+            ? null
+            : new StubLog<>(SimulatedTransit.STUBS_KEPT_NANOS, node.transit.rules);
     rules = new BuggyWriterRules(node.writerBug);
     diskStall = new DiskStallDetector(DISK_STALL_NANOS, TICK_NANOS_MAX, rules, world.nowNanos());
     authority = new WriterAuthority(node.writerId(), rules);
@@ -158,6 +169,9 @@ public final class WriterShell implements WriterEffects {
   /// Starts to run a core. Only a planted bug does this a second time.
   void resume(WriterCore started) {
     core = started;
+    if (stubs != null) {
+      core.extendRollGrace();
+    }
     events = new WriterEventQueue(core, this);
     RollPolicy policy =
         new RollPolicy(settings, node.hasProductionSettings() ? RollLimits.DEFAULT : LIMITS, rules);
@@ -291,6 +305,11 @@ public final class WriterShell implements WriterEffects {
       return;
     }
     senders.values().forEach(sender -> sender.tick(nowNanos));
+    if (stubs != null) {
+      stubs.trim(
+          senders.values().stream().mapToLong(each -> each.core.ackedEnd()).min().orElse(0),
+          nowNanos);
+    }
     rolls.tick(nowNanos);
     afterEvent();
     checks.ticked(core, file.sizeBytes() >= settings.segmentBytes());
@@ -496,7 +515,22 @@ public final class WriterShell implements WriterEffects {
     StoredBatch batch = new StoredBatch(request.content(), request.batch(), baseOffset, epoch);
     node.history.assigned(segment, node.writerId(), batch);
     node.writing.checkHeardOf(segment);
+    long digestBefore = stubs == null ? 0 : file.digestOf(file.batches.size());
     node.store().append(file, batch);
+    if (stubs != null) {
+      ParcelShell.Passage passage = node.writing.parcels().passageOf(request);
+      stubs.appended(
+          new StubLog.Batch<>(
+              baseOffset,
+              batch.endOffset(),
+              batch.info().sizeBytes(),
+              digestBefore,
+              batch.digestAfter(digestBefore),
+              world.nowNanos(),
+              passage.route(),
+              passage.block(),
+              batch));
+    }
     if (transactions != null) {
       transactions.written(batch);
     }

@@ -1,0 +1,26 @@
+package io.floe.consensus.transit;
+
+/// The rules of transit that the simulator breaks, one at a time, to test its checks.
+public interface TransitRules {
+  TransitRules SAFE = new TransitRules() {};
+
+  /// Otherwise a parcel is released as soon as its upload ends.
+  default boolean releasesInOrder() {
+    return true;
+  }
+
+  /// Otherwise a batch that goes directly overtakes those of its partition in parcels.
+  default boolean queuesBehindParcels() {
+    return true;
+  }
+
+  /// Otherwise a follower that cannot load a block is sent the same stubs again.
+  default boolean repeatsWithBodies() {
+    return true;
+  }
+
+  /// Otherwise the writes of a recovery wait behind stubs that no longer matter.
+  default boolean waitsOnlyForWantedBlocks() {
+    return true;
+  }
+}

@@ -1,0 +1,421 @@
+package io.floe.http.metrics;
+
+import static io.floe.api.metrics.Metric.CROSS_RACK_SENT_BYTES_TOTAL;
+import static io.floe.api.metrics.Metric.TOPIC_OUT_BYTES_TOTAL;
+import static io.floe.api.metrics.Metric.TRANSIT_BYTES_TOTAL;
+import static io.floe.api.metrics.Metric.TRANSIT_STORE_IN_USE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.floe.api.Caller;
+import io.floe.api.admin.AdminResult;
+import io.floe.api.admin.ConfigUpdate;
+import io.floe.api.admin.TopicChange;
+import io.floe.api.log.AppendResult;
+import io.floe.api.log.PartitionLog;
+import io.floe.http.testing.ClassOrder;
+import io.floe.http.testing.Eventually;
+import io.floe.http.testing.Scrape;
+import io.floe.http.testing.TestCluster;
+import io.floe.model.NodeId;
+import io.floe.model.TopicId;
+import io.floe.model.batch.BatchHeader;
+import io.floe.model.batch.BatchInfo;
+import io.floe.testsupport.Waits;
+import java.io.File;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Three nodes in three racks that replicate through a directory. A busy machine can make any
+/// request late, so a test writes until enough bytes have taken the route that it is about.
+@Order(ClassOrder.OWN_NODES)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class StoreTransitTest {
+  private static final int PARTITIONS = 3;
+  private static final int RECORD_BYTES = 10_000;
+  private static final int ROUND_RECORDS = 150;
+  private static final Map<String, String> STORE = Map.of("floe.transit", "store");
+
+  @TempDir static Path objects;
+  private static TestCluster cluster;
+
+  private Traffic traffic;
+  private KafkaProducer<byte[], byte[]> producer;
+  private final List<Future<RecordMetadata>> sent = new ArrayList<>();
+
+  @BeforeAll
+  static void start() {
+    cluster =
+        TestCluster.start(
+            3,
+            """
+            floe.node.rack = "rack-{id}"
+            floe.tiering { url = "%s", interval = 2 s, sweep-interval = 2 s, points-kept = 2 }
+            floe.tiering.transit.linger = 100 ms
+            """
+                .formatted("file://" + objects));
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @AfterEach
+  void closeProducer() {
+    if (producer != null) {
+      producer.close();
+    }
+  }
+
+  private void create(String topic, Map<String, String> configs, Map<String, Object> more) {
+    traffic = Traffic.create(cluster, topic, PARTITIONS, configs);
+    Map<String, Object> settings = new HashMap<>(more);
+    settings.put("bootstrap.servers", cluster.bootstrap());
+    settings.put("batch.size", 256 << 10);
+    producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+  }
+
+  private static byte[] value(int number) {
+    byte[] value = new byte[RECORD_BYTES];
+    new Random(number).nextBytes(value);
+    return value;
+  }
+
+  private void sendRound() {
+    for (int i = 0; i < ROUND_RECORDS; i++) {
+      int number = sent.size();
+      sent.add(
+          producer.send(
+              new ProducerRecord<>(traffic.topic(), number % PARTITIONS, null, value(number))));
+    }
+  }
+
+  private void writeUntil(String label, String value, Runnable round) {
+    double before = transit(label, value);
+    Eventually.holds(
+        () -> {
+          round.run();
+          producer.flush();
+          assertThat(transit(label, value) - before)
+              .isGreaterThan(2.0 * ROUND_RECORDS * RECORD_BYTES);
+        });
+  }
+
+  private static double transit(String label, String value) {
+    return Scrape.of(cluster).sum(TRANSIT_BYTES_TOTAL, label, value);
+  }
+
+  private static double replicated() {
+    return Scrape.of(cluster).sum(CROSS_RACK_SENT_BYTES_TOTAL, "traffic", "replication");
+  }
+
+  /// Each record must be there once, in order, for a consumer in each rack.
+  private void checkEveryReplica() {
+    assertThat(sent).allSatisfy(each -> assertThat(each).succeedsWithin(Duration.ofMinutes(2)));
+    for (int rack = 1; rack <= 3; rack++) {
+      check(rack);
+    }
+  }
+
+  private void check(int rack) {
+    int[] read = new int[PARTITIONS];
+    try (var consumer =
+        traffic.consumer(
+            Map.of("client.rack", "rack-" + rack, "isolation.level", "read_committed"))) {
+      Waits.await()
+          .pollInSameThread()
+          .until(
+              () -> {
+                for (var record : consumer.poll(Duration.ofSeconds(1))) {
+                  int number = read[record.partition()]++ * PARTITIONS + record.partition();
+                  assertThat(Arrays.equals(record.value(), value(number)))
+                      .as("%d", number)
+                      .isTrue();
+                }
+                return Arrays.stream(read).sum() == sent.size();
+              });
+    }
+  }
+
+  private AdminResult alter(TopicId topic, String transit) {
+    var update = List.of(new ConfigUpdate("floe.transit", transit));
+    return cluster
+        .node(1)
+        .admin()
+        .alterTopic(
+            Caller.NODE, new TopicChange(topic, TopicChange.ANY_VERSION, update, null), false)
+        .toCompletableFuture()
+        .join();
+  }
+
+  private static List<Path> parcels() {
+    Path folder =
+        objects.resolve(cluster.node(1).log().metadata().clusterId() + "/" + TopicId.PARCELS);
+    List<Path> files = new ArrayList<>();
+    for (int node = 1; node <= 3; node++) {
+      File[] listed = folder.resolve(Integer.toString(node)).toFile().listFiles();
+      Stream.ofNullable(listed).flatMap(Arrays::stream).map(File::toPath).forEach(files::add);
+    }
+    return files;
+  }
+
+  /// First, because the repairs of other tests would count.
+  @Test
+  @Order(1)
+  void onlyHeadersCrossAndSweepsDeleteTheParcels() {
+    create(
+        "stubs",
+        Map.of("floe.transit", "store", "message.timestamp.type", "LogAppendTime"),
+        Map.of());
+    double crossedBefore = replicated();
+    double directBefore = transit("route", "direct");
+    double storeBefore = transit("route", "store");
+
+    writeUntil("route", "store", this::sendRound);
+
+    checkEveryReplica();
+    double crossed = replicated() - crossedBefore;
+    assertThat(crossed - (transit("route", "direct") - directBefore))
+        .isLessThan(0.25 * (transit("route", "store") - storeBefore));
+    Eventually.holds(
+        () ->
+            assertThat(cluster.running())
+                .anyMatch(
+                    node ->
+                        cluster
+                                .client(node)
+                                .get("/v1/tiering")
+                                .json(200)
+                                .at("/transitBytes/store")
+                                .asLong()
+                            > 0));
+    Eventually.holds(() -> assertThat(parcels()).isEmpty());
+  }
+
+  @Test
+  void keepsTheOrderWithoutIdempotenceWhileTheSettingFlipsAndSegmentsRoll() {
+    create(
+        "flips",
+        Map.of("segment.bytes", "1000000"),
+        Map.of("enable.idempotence", false, "max.in.flight.requests.per.connection", 50));
+
+    writeUntil(
+        "route",
+        "store",
+        () -> {
+          for (String transit : List.of("store", "direct")) {
+            assertThat(alter(traffic.id(), transit)).isEqualTo(AdminResult.DONE);
+            sendRound();
+          }
+        });
+
+    checkEveryReplica();
+  }
+
+  @Test
+  void commitsAndAbortsTransactions() {
+    create("transactions", STORE, Map.of("transactional.id", "transit"));
+    producer.initTransactions();
+
+    writeUntil(
+        "route",
+        "store",
+        () -> {
+          int committed = sent.size();
+          producer.beginTransaction();
+          sendRound();
+          producer.flush();
+          producer.abortTransaction();
+          sent.subList(committed, sent.size()).clear();
+          producer.beginTransaction();
+          sendRound();
+          producer.commitTransaction();
+        });
+
+    checkEveryReplica();
+    assertThat(alter(TopicId.TRANSACTION_STATE, "store")).asString().contains("internal");
+  }
+
+  @Test
+  void sendsTheBytesAgainWhenParcelsVanish() throws InterruptedException {
+    create("vanishing", STORE, Map.of());
+    AtomicBoolean isDeleting = new AtomicBoolean(true);
+    Thread deleter =
+        Thread.ofPlatform()
+            .start(
+                () -> {
+                  while (isDeleting.get()) {
+                    parcels().stream()
+                        .filter(path -> !path.getFileName().toString().matches("1-.*|.*\\..*"))
+                        .forEach(path -> path.toFile().delete());
+                    LockSupport.parkNanos(200_000);
+                  }
+                });
+    try {
+      writeUntil("cause", "resent", this::sendRound);
+    } finally {
+      isDeleting.set(false);
+      deleter.join();
+    }
+
+    checkEveryReplica();
+  }
+
+  @Test
+  void writesContinueWithoutTheStoreAndReturnToIt() throws IOException {
+    create("outage", STORE, Map.of());
+    writeUntil("route", "store", this::sendRound);
+    Path away = objects.resolveSibling(objects.getFileName() + "-away");
+
+    Files.move(objects, away);
+    try {
+      Eventually.holds(
+          () -> {
+            sendRound();
+            producer.flush();
+            assertThat(Scrape.of(cluster).sum(TRANSIT_STORE_IN_USE)).isZero();
+          });
+      Eventually.holds(
+          () ->
+              assertThat(
+                      cluster
+                          .node(1)
+                          .admin()
+                          .health(Caller.NODE)
+                          .toCompletableFuture()
+                          .join()
+                          .findings())
+                  .anyMatch(finding -> finding.kind().equals("TRANSIT_BYPASSED")));
+    } finally {
+      Files.move(away, objects);
+    }
+
+    writeUntil("route", "store", this::sendRound);
+    checkEveryReplica();
+  }
+
+  /// Appends past the listeners, to the first partition.
+  private CompletableFuture<AppendResult> append(PartitionLog log, ByteBuffer batch) {
+    CompletableFuture<AppendResult> result = new CompletableFuture<>();
+    log.append(batch, BatchInfo.of(batch, 0), result::complete);
+    return result;
+  }
+
+  private static ByteBuffer batch() {
+    return MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(0, value(0))).buffer();
+  }
+
+  private PartitionLog leaderInTransit(String topic) {
+    create(topic, STORE, Map.of());
+    Eventually.holds(() -> assertThat(Scrape.of(cluster).sum(TRANSIT_STORE_IN_USE)).isEqualTo(3));
+    return cluster.node(traffic.leader(0)).log().partition(Caller.NODE, traffic.partition(0));
+  }
+
+  @Test
+  void theNoticeOfARefusedBatchStaysBehindAParcel() {
+    PartitionLog log = leaderInTransit("notices");
+    assertThat(append(log, batch())).succeedsWithin(Duration.ofMinutes(1));
+    CompletableFuture<Boolean> recorded = new CompletableFuture<>();
+
+    var _ = append(log, batch());
+    log.refused(
+        new BatchInfo(BatchHeader.SIZE_BYTES, 1, 0, 7, (short) 0, 0),
+        () -> recorded.complete(true));
+
+    assertThat(recorded).succeedsWithin(Duration.ofMinutes(1));
+    assertThat(log.confirmLeadership()).succeedsWithin(Duration.ofMinutes(1));
+    assertThat(log.logEndOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void answersTheWaitingBatchesOfADeletedTopic() {
+    PartitionLog log = leaderInTransit("deleted");
+    List<CompletableFuture<AppendResult>> results = new ArrayList<>();
+
+    var deletion =
+        cluster.node(1).admin().deleteTopic(Caller.NODE, traffic.id(), false).toCompletableFuture();
+    do {
+      results.add(append(log, batch()));
+      LockSupport.parkNanos(1_000_000);
+    } while (!deletion.isDone());
+
+    assertThat(results).allSatisfy(each -> assertThat(each).succeedsWithin(Duration.ofMinutes(1)));
+  }
+
+  @Test
+  void aConsumerReadsEvictedRecordsInItsRack() {
+    create(
+        "evicted",
+        Map.of(
+            "remote.storage.enable",
+            "true",
+            "local.retention.bytes",
+            "0",
+            "segment.bytes",
+            "100000"),
+        Map.of());
+    sendRound();
+    producer.flush();
+    Eventually.holds(
+        () ->
+            assertThat(cluster.running())
+                .allMatch(
+                    node ->
+                        cluster
+                            .node(node)
+                            .log()
+                            .metadata()
+                            .partition(traffic.partition(1))
+                            .chain()
+                            .getFirst()
+                            .isEvicted()));
+
+    for (int index = 1; index < PARTITIONS; index++) {
+      var log =
+          cluster
+              .node(traffic.leader(index))
+              .log()
+              .partition(Caller.NODE, traffic.partition(index));
+      Eventually.holds(
+          () ->
+              assertThat(LongStream.range(0, log.highWatermark()))
+                  .allMatch(offset -> log.holders(offset).contains(new NodeId(1))));
+    }
+    check(1);
+
+    for (int node : List.of(2, 3)) {
+      assertThat(Scrape.of(cluster.client(node)).sum(TOPIC_OUT_BYTES_TOTAL, "topic", "evicted"))
+          .isZero();
+    }
+  }
+}
