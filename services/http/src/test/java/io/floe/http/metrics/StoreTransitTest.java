@@ -6,6 +6,7 @@ import static io.floe.api.metrics.Metric.TRANSIT_BYTES_TOTAL;
 import static io.floe.api.metrics.Metric.TRANSIT_STORE_IN_USE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.ConfigUpdate;
@@ -17,6 +18,7 @@ import io.floe.http.testing.Eventually;
 import io.floe.http.testing.Scrape;
 import io.floe.http.testing.TestCluster;
 import io.floe.model.NodeId;
+import io.floe.model.ObjectKey;
 import io.floe.model.TopicId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
@@ -26,6 +28,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,6 +45,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -66,6 +70,7 @@ class StoreTransitTest {
   private static final Map<String, String> STORE = Map.of("floe.transit", "store");
 
   @TempDir static Path objects;
+  @TempDir static Path links;
   private static TestCluster cluster;
 
   private Traffic traffic;
@@ -77,12 +82,20 @@ class StoreTransitTest {
     cluster =
         TestCluster.start(
             3,
-            """
-            floe.node.rack = "rack-{id}"
-            floe.tiering { url = "%s", interval = 2 s, sweep-interval = 2 s, points-kept = 2 }
-            floe.tiering.transit.linger = 100 ms
-            """
-                .formatted("file://" + objects));
+            (id, _) ->
+                ConfigFactory.parseString(
+                    """
+                    floe.node.rack = rack-%d
+                    floe.tiering { url = "file://%s", interval = 2 s, sweep-interval = 2 s }
+                    floe.tiering { points-kept = 2, transit.linger = 100 ms }
+                    """
+                        .formatted(id, mount(id, objects))));
+  }
+
+  /// Each node reaches the store through its own link, so that it can lose it alone.
+  private static Path mount(int node, Path target) throws IOException {
+    Path link = Files.createSymbolicLink(links.resolve("next-" + node), target);
+    return Files.move(link, links.resolve("store-" + node), StandardCopyOption.ATOMIC_MOVE);
   }
 
   @AfterAll
@@ -292,19 +305,20 @@ class StoreTransitTest {
   }
 
   @Test
-  void writesContinueWithoutTheStoreAndReturnToIt() throws IOException {
+  void writesContinueWhileANodeLacksTheStoreAndReturnToIt() throws IOException {
     create("outage", STORE, Map.of());
     writeUntil("route", "store", this::sendRound);
-    Path away = objects.resolveSibling(objects.getFileName() + "-away");
 
-    Files.move(objects, away);
+    mount(1, links.resolve("missing"));
     try {
+      writeUntil("cause", "resent", this::sendRound);
       Eventually.holds(
           () -> {
             sendRound();
             producer.flush();
-            assertThat(Scrape.of(cluster).sum(TRANSIT_STORE_IN_USE)).isZero();
+            assertThat(Scrape.of(cluster.client(1)).sum(TRANSIT_STORE_IN_USE)).isZero();
           });
+      mount(1, Files.createDirectory(links.resolve("not-mounted")));
       Eventually.holds(
           () ->
               assertThat(
@@ -315,12 +329,27 @@ class StoreTransitTest {
                           .toCompletableFuture()
                           .join()
                           .findings())
-                  .anyMatch(finding -> finding.kind().equals("TRANSIT_BYPASSED")));
+                  .anyMatch(
+                      finding ->
+                          finding.kind().equals("TRANSIT_BYPASSED")
+                              && finding.what().contains(ObjectKey.MARKERS)));
     } finally {
-      Files.move(away, objects);
+      mount(1, objects);
     }
 
+    Eventually.holds(() -> assertThat(Scrape.of(cluster).sum(TRANSIT_STORE_IN_USE)).isEqualTo(3));
     writeUntil("route", "store", this::sendRound);
+    checkEveryReplica();
+  }
+
+  @Test
+  void takesRecordsWithoutAcknowledgements() {
+    create("unacknowledged", STORE, Map.of("acks", "0"));
+    Eventually.holds(() -> assertThat(Scrape.of(cluster).sum(TRANSIT_STORE_IN_USE)).isEqualTo(3));
+
+    sendRound();
+    producer.close();
+
     checkEveryReplica();
   }
 
@@ -372,10 +401,10 @@ class StoreTransitTest {
     assertThat(results).allSatisfy(each -> assertThat(each).succeedsWithin(Duration.ofMinutes(1)));
   }
 
-  @Test
-  void aConsumerReadsEvictedRecordsInItsRack() {
+  /// Node 1 follows the second and third partition.
+  private void evict(String topic) {
     create(
-        "evicted",
+        topic,
         Map.of(
             "remote.storage.enable",
             "true",
@@ -411,6 +440,25 @@ class StoreTransitTest {
               assertThat(LongStream.range(0, log.highWatermark()))
                   .allMatch(offset -> log.holders(offset).contains(new NodeId(1))));
     }
+  }
+
+  @Test
+  void theLeaderServesEvictedRecordsThatTheNearFollowerCannotRead() throws IOException {
+    evict("unreachable");
+    mount(1, links.resolve("missing"));
+
+    try (var consumer = traffic.consumer(Map.of("client.rack", "rack-1"))) {
+      consumer.assign(List.of(new TopicPartition("unreachable", 1)));
+      Traffic.read(consumer, ROUND_RECORDS / PARTITIONS);
+    } finally {
+      mount(1, objects);
+    }
+  }
+
+  @Test
+  void aConsumerReadsEvictedRecordsInItsRack() {
+    evict("evicted");
+
     check(1);
 
     for (int node : List.of(2, 3)) {

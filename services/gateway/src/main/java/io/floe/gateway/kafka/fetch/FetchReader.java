@@ -131,7 +131,10 @@ final class FetchReader {
   private boolean tryRead(FetchPart part) {
     switch (targets.of(call, part)) {
       case Target.Refused refused -> response.addError(part, refused);
-      case Target.Redirect(PartitionLog log, NodeId node) -> response.addRedirect(part, log, node);
+      case Target.Redirect(PartitionLog log, NodeId node) -> {
+        targets.redirected(call, log, part.offset());
+        response.addRedirect(part, log, node);
+      }
       case Target.Writer(PartitionLog log) -> {
         return tryRead(part, log);
       }

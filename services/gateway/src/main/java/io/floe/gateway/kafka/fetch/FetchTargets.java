@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// node that is nearer to the client (KIP-392).
 ///
 /// If the writer is in another rack than the client, the client is sent to a live follower in its
-/// rack that has the requested record. A follower serves what it knows to be committed. A follower
-/// that is behind the client, has no leader, or has not advanced for a while sends the client back
-/// with NOT_LEADER_OR_FOLLOWER.
+/// rack that can serve the requested record. A follower serves what it knows to be committed. A
+/// follower that is behind the client, has no leader, or has not advanced for a while sends the
+/// client back with NOT_LEADER_OR_FOLLOWER.
 ///
 /// Older clients leave a follower only on OFFSET_OUT_OF_RANGE. That error is a last resort: a
 /// client that was not redirected, or whose redirect expires during the fetch, resets its position.
@@ -53,6 +53,7 @@ final class FetchTargets {
 
   private final Log log;
   private final Partitions partitions;
+  private final ReturnedReaders returned = new ReturnedReaders();
   private final LongAdder crossRackBytes = new LongAdder();
 
   FetchTargets(Log log, Partitions partitions) {
@@ -97,7 +98,9 @@ final class FetchTargets {
             version < FOLLOWER_SINCE || rack.isEmpty() || isUnstable(call, served, part)
                 ? null
                 : nearer(served, partition, part, rack, call.listener());
-        yield nearer == null ? new Target.Writer(served) : new Target.Redirect(served, nearer);
+        yield nearer == null || hasReturned(call, served, partition, part.offset())
+            ? new Target.Writer(served)
+            : new Target.Redirect(served, nearer);
       }
       case Lookup.NotServed not -> {
         Target.Follower replica =
@@ -107,6 +110,26 @@ final class FetchTargets {
         yield replica == null ? new Target.Refused(not.error(), not) : replica;
       }
     };
+  }
+
+  /// Notes that a response sends the client to a follower.
+  void redirected(Call<FetchRequest> call, PartitionLog served, long offset) {
+    PartitionRecord partition = log.metadata().partition(served.id());
+    if (partition != null && isEvicted(partition, offset)) {
+      returned.redirected(call.exchange().connectionNumber(), served.id(), offset);
+    }
+  }
+
+  private boolean hasReturned(
+      Call<FetchRequest> call, PartitionLog served, PartitionRecord partition, long offset) {
+    return isEvicted(partition, offset)
+        && returned.hasReturned(
+            call.exchange().connectionNumber(), served.id(), offset, System.nanoTime());
+  }
+
+  private static boolean isEvicted(PartitionRecord partition, long offset) {
+    SegmentRecord entry = partition.entryAt(offset);
+    return entry != null && entry.isEvicted();
   }
 
   /// Counts the records of a response if the client has named another rack than this node's.
