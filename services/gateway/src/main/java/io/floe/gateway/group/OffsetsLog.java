@@ -116,6 +116,11 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
     return elected.get(partition);
   }
 
+  /// Whether this node leads the partition and has replayed all of it.
+  boolean isLoaded(int partition) {
+    return leaderships.containsKey(partition);
+  }
+
   /// Null unless this node leads the partition and has loaded it.
   @Nullable OpenTransactions transactions(int partition) {
     CoordinatorLeadership leadership = leaderships.get(partition);

@@ -212,13 +212,26 @@ final class ShareStateCoordinator implements AutoCloseable {
       WriteShareGroupStateRequestData request) {
     var topic = request.topics().getFirst();
     int partition = topic.partitions().getFirst().partition();
-    if (unread.contains(key(request.groupId(), topic.topicId(), partition))) {
-      Errors fenced = Errors.FENCED_STATE_EPOCH;
+    Errors refusal = writeRefusal(request.groupId(), topic.topicId(), partition);
+    if (refusal != Errors.NONE) {
       return CompletableFuture.completedFuture(
           WriteShareGroupStateResponse.toErrorResponseData(
-              topic.topicId(), partition, fenced, fenced.message()));
+              topic.topicId(), partition, refusal, refusal.message()));
     }
     return service.writeState(context(ApiKeys.WRITE_SHARE_GROUP_STATE), request);
+  }
+
+  /// [#unread] is complete only after the load. Kafka's own check comes too late: the load could
+  /// end while the write waits in its queue.
+  private Errors writeRefusal(String groupId, Uuid topicId, int partition) {
+    if (!states.isLoaded(partitionOf(groupId, topicId, partition, partitionCount))) {
+      return isElected(groupId, topicId, partition)
+          ? Errors.COORDINATOR_LOAD_IN_PROGRESS
+          : Errors.NOT_COORDINATOR;
+    }
+    return unread.contains(key(groupId, topicId, partition))
+        ? Errors.FENCED_STATE_EPOCH
+        : Errors.NONE;
   }
 
   CompletableFuture<ReadShareGroupStateSummaryResponseData> summarize(
