@@ -8,14 +8,16 @@ import io.floe.storage.objects.ObjectBody;
 import io.floe.storage.objects.ObjectStore;
 import io.floe.storage.objects.ObjectStoreException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.io.DirectBufferInputStream;
 
 /// Puts parcels into the object store and reads their blocks. A parcel is its blocks, one after the
 /// other. It has no header or index, because only stubs refer to it.
@@ -49,7 +51,7 @@ final class ParcelStore {
       block.buffers().forEach(md5::update);
       sizeBytes += block.sizeBytes();
     }
-    ObjectBody body = new ObjectBody(sizeBytes, ObjectBody.finish(md5), () -> new Content(blocks));
+    ObjectBody body = new ObjectBody(sizeBytes, ObjectBody.finish(md5), () -> content(blocks));
     long startNanos = System.nanoTime();
     try {
       store.put(key(places.getFirst()), body);
@@ -82,31 +84,12 @@ final class ParcelStore {
     return place.key(metadata.get().clusterId()).toString();
   }
 
-  private static final class Content extends InputStream {
-    private final Deque<ByteBuffer> left = new ArrayDeque<>();
-
-    Content(List<Block> blocks) {
-      blocks.forEach(block -> left.addAll(block.buffers()));
-    }
-
-    @Override
-    public int read() {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
-    }
-
-    @Override
-    public int read(byte[] target, int offset, int length) {
-      ByteBuffer page = left.peek();
-      if (page == null) {
-        return length == 0 ? 0 : -1;
-      }
-      int count = Math.min(length, page.remaining());
-      page.get(target, offset, count);
-      if (!page.hasRemaining()) {
-        left.remove();
-      }
-      return count;
-    }
+  private static InputStream content(List<Block> blocks) {
+    List<DirectBufferInputStream> pages =
+        blocks.stream()
+            .flatMap(block -> block.buffers().stream())
+            .map(page -> new DirectBufferInputStream(new UnsafeBuffer(page)))
+            .toList();
+    return new SequenceInputStream(Collections.enumeration(pages));
   }
 }
