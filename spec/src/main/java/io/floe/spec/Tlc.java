@@ -35,6 +35,7 @@ public final class Tlc implements AutoCloseable {
           "Journal.tla",
           "Compaction.tla",
           "Tiering.tla",
+          "Relay.tla",
           "Transactions.tla",
           "TransactionalOffsets.tla");
 
@@ -97,6 +98,11 @@ public final class Tlc implements AutoCloseable {
     return check("Tiering", configuration);
   }
 
+  /// Checks a configuration of relays, e.g. `relay/small/Moves.cfg`.
+  public TlcResult checkRelay(String configuration) {
+    return check("Relay", configuration);
+  }
+
   /// Checks a configuration, of whichever module its directory says.
   TlcResult checkAny(String configuration) {
     if (configuration.startsWith("compaction/")) {
@@ -104,6 +110,9 @@ public final class Tlc implements AutoCloseable {
     }
     if (configuration.startsWith("tiering/")) {
       return checkTiering(configuration);
+    }
+    if (configuration.startsWith("relay/")) {
+      return checkRelay(configuration);
     }
     if (configuration.startsWith("journal/")) {
       return checkJournal(configuration);

@@ -2,6 +2,9 @@ package io.floe.actors.metrics;
 
 import io.floe.api.limits.Limit;
 import io.floe.api.log.AppendResult;
+import io.floe.api.log.RackBytes;
+import io.floe.api.log.RackTraffic;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /// The counters of one topic on this node. Its partitions keep a reference to them.
@@ -13,6 +16,7 @@ public final class TopicTraffic {
   final LongAdder inBytes = new LongAdder();
   final LongAdder inRecords = new LongAdder();
   final LongAdder outBytes = new LongAdder();
+  private final AtomicLongArray rackBytes = new AtomicLongArray(2 * RackTraffic.values().length);
 
   TopicTraffic(TrafficMetrics node, String name) {
     this.node = node;
@@ -45,5 +49,32 @@ public final class TopicTraffic {
 
   public void delivered(int sizeBytes) {
     outBytes.add(sizeBytes);
+  }
+
+  public void countByRack(RackTraffic traffic, boolean crosses, long sizeBytes) {
+    rackBytes.addAndGet(index(traffic, crosses), sizeBytes);
+  }
+
+  public RackBytes byRack() {
+    return new RackBytes(
+        rackBytes.get(index(RackTraffic.REPLICATION, true)),
+        rackBytes.get(index(RackTraffic.REPAIR, true)),
+        rackBytes.get(index(RackTraffic.PRODUCE, true)),
+        rackBytes.get(index(RackTraffic.FETCH, true)),
+        withoutRack(inBytes, RackTraffic.PRODUCE),
+        withoutRack(outBytes, RackTraffic.FETCH),
+        rackBytes.get(index(RackTraffic.REPLICATION, false)));
+  }
+
+  /// Batches that were refused count by rack, but not in the total.
+  private long withoutRack(LongAdder total, RackTraffic traffic) {
+    return Math.max(
+        0,
+        total.sum() - rackBytes.get(index(traffic, true)) - rackBytes.get(index(traffic, false)));
+  }
+
+  @SuppressWarnings("EnumOrdinal") // Never stored or sent.
+  private static int index(RackTraffic traffic, boolean crosses) {
+    return 2 * traffic.ordinal() + (crosses ? 1 : 0);
   }
 }

@@ -63,6 +63,11 @@ public final class TrafficMetrics implements MetricSource {
     return Objects.requireNonNullElse(topics.get(id), deleted);
   }
 
+  /// Counts a batch that a listener has refused before it reached a partition.
+  public void invalidBatch() {
+    invalidBatches.increment();
+  }
+
   /// The appends that were refused for this reason since the node started.
   public long refused(AppendResult.Reason reason) {
     return refusals.get(reason);

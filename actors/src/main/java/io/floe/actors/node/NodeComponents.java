@@ -45,6 +45,7 @@ import io.floe.actors.tiering.NodeTiering;
 import io.floe.actors.tiering.RemoteTier;
 import io.floe.actors.transaction.NodeTransactions;
 import io.floe.actors.transaction.TransactionSettings;
+import io.floe.actors.transit.Relays;
 import io.floe.actors.transit.Transit;
 import io.floe.actors.transit.TransitSettings;
 import io.floe.api.Caller;
@@ -218,6 +219,7 @@ final class NodeComponents {
                 parts.scrub(),
                 onFailed,
                 replicationMetrics,
+                traffic,
                 transit),
             writers,
             metadata,
@@ -252,6 +254,14 @@ final class NodeComponents {
             metadata,
             parts.directory(),
             replicas,
+            new Relays(
+                writer.node(),
+                transit,
+                parts.directory(),
+                plane.calls(),
+                parts.jobs(),
+                traffic::invalidBatch),
+            traffic,
             parts.store(),
             metadataLog,
             context.getSystem().scheduler(),

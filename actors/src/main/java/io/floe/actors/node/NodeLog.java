@@ -5,9 +5,11 @@ import io.floe.actors.admin.NodeAdmin;
 import io.floe.actors.admin.ReplicationOperations;
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.MetadataProtocol;
+import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.actors.partition.PartitionDirectory;
 import io.floe.actors.partition.ReplicaPartitions;
 import io.floe.actors.transaction.NodeTransactions;
+import io.floe.actors.transit.Relays;
 import io.floe.api.Caller;
 import io.floe.api.admin.Admin;
 import io.floe.api.admin.TieringAdmin;
@@ -15,9 +17,11 @@ import io.floe.api.group.Groups;
 import io.floe.api.health.Findings;
 import io.floe.api.jobs.Jobs;
 import io.floe.api.limits.LimitRefusals;
+import io.floe.api.log.AppendTarget;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
+import io.floe.api.log.RackBytes;
 import io.floe.api.log.SchemaValidation;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.mirror.MirrorMetadata;
@@ -31,6 +35,7 @@ import io.floe.consensus.placement.LivenessView;
 import io.floe.model.ClusterClock;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.storage.SegmentStore;
 import java.time.Duration;
@@ -60,6 +65,8 @@ final class NodeLog implements LogService, Log {
   private final NodeId nodeId;
   private final PartitionDirectory partitions;
   private final ReplicaPartitions replicas;
+  private final Relays relays;
+  private final TrafficMetrics traffic;
   private final List<Runnable> metadataWakes = new CopyOnWriteArrayList<>();
   private final ActorRef<MetadataProtocol> metadataLog;
   private final Scheduler scheduler;
@@ -87,6 +94,8 @@ final class NodeLog implements LogService, Log {
       MetadataState metadata,
       PartitionDirectory partitions,
       ReplicaPartitions replicas,
+      Relays relays,
+      TrafficMetrics traffic,
       SegmentStore store,
       ActorRef<MetadataProtocol> metadataLog,
       Scheduler scheduler,
@@ -114,6 +123,8 @@ final class NodeLog implements LogService, Log {
     this.metadata = metadata;
     this.partitions = partitions;
     this.replicas = replicas;
+    this.relays = relays;
+    this.traffic = traffic;
     this.metadataLog = metadataLog;
     this.scheduler = scheduler;
     this.livenessView = livenessView;
@@ -246,6 +257,11 @@ final class NodeLog implements LogService, Log {
   }
 
   @Override
+  public RackBytes rackBytes(TopicId topic) {
+    return traffic.of(topic).byRack();
+  }
+
+  @Override
   public ClusterClock clock() {
     return clock;
   }
@@ -324,5 +340,10 @@ final class NodeLog implements LogService, Log {
   @Override
   public @Nullable PartitionReplica replica(Caller caller, PartitionId id) {
     return replicas.get(id);
+  }
+
+  @Override
+  public AppendTarget relay(Caller caller, PartitionId id) {
+    return relays.of(id);
   }
 }

@@ -55,7 +55,7 @@ final class FollowerLink implements FollowerEffects {
   /// The end of everything that was ever sent.
   private long sentEnd;
 
-  /// Of the frame that is being sent; null if it is not counted.
+  /// Of the frame that is being sent; null for a topic that does not use the store.
   private @Nullable Route route;
 
   /// What an effect found out: the sender hears it after its step.
@@ -224,7 +224,7 @@ final class FollowerLink implements FollowerEffects {
   private void offered(Consumer<FollowerEvent> sender, FollowerEvent event) {
     if (event instanceof FollowerEvent.Sent sent) {
       sentEnd = Math.max(sentEnd, sent.nextOffset());
-      if (stubs != null && route != null) {
+      if (stubs != null) {
         stubs.sent(route, sent.sizeBytes());
       }
     }

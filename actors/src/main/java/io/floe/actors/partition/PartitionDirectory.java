@@ -1,8 +1,12 @@
 package io.floe.actors.partition;
 
+import io.floe.actors.transit.Passage;
+import io.floe.actors.transit.RelayedAppend;
+import io.floe.api.log.AppendResult;
 import io.floe.api.log.PartitionLog;
 import io.floe.consensus.placement.LaggingReplicas;
 import io.floe.model.PartitionId;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,11 +14,27 @@ import org.jspecify.annotations.Nullable;
 
 /// The partitions that this node serves, for look-up by any thread. Only the node's guardian
 /// changes it.
-public final class PartitionDirectory {
+public final class PartitionDirectory implements RelayedAppend.Writers {
   private final ConcurrentHashMap<PartitionId, ServedPartition> served = new ConcurrentHashMap<>();
 
   public @Nullable PartitionLog get(PartitionId id) {
     return served.get(id);
+  }
+
+  @Override
+  public void append(RelayedAppend request, ByteBuffer batch, Passage passage, Runnable onTaken) {
+    ServedPartition partition = served.get(request.partition());
+    if (partition == null) {
+      onTaken.run();
+      request.onResult().accept(notWriter(request.partition()));
+    } else {
+      partition.appendRelayed(request, batch, passage, onTaken);
+    }
+  }
+
+  static AppendResult notWriter(PartitionId id) {
+    return new AppendResult.Refused(
+        AppendResult.Reason.NOT_WRITER, "partition " + id + " is not served here");
   }
 
   public int size() {

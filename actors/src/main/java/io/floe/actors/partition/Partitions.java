@@ -90,7 +90,7 @@ public final class Partitions {
         case MetadataEvent.TopicConfigsAltered altered -> settingsChanged(topic(altered.id()));
         case MetadataEvent.BrokerSettingsChanged changed -> defaultsChanged(before);
         case MetadataEvent.SegmentsSealedAndOpened sealed ->
-            sealed.applied().forEach(item -> chainChanged(item.partition()));
+            sealed.applied().forEach(item -> opened(item.partition(), before));
         case MetadataEvent.SegmentSealingBegun begun -> chainChanged(begun.partition());
         case MetadataEvent.SegmentSealsBegun begun ->
             begun.begun().forEach(item -> chainChanged(item.partition()));
@@ -118,6 +118,11 @@ public final class Partitions {
       }
     }
     freshness.applied(metadata);
+  }
+
+  private void opened(PartitionId id, MetadataState before) {
+    shared.transit().opened(id, before);
+    chainChanged(id);
   }
 
   /// The newest format of the store that a feature level allows.

@@ -1,8 +1,10 @@
 package io.floe.actors.partition;
 
+import io.floe.actors.metrics.TopicTraffic;
 import io.floe.actors.transit.Passage;
 import io.floe.actors.transit.Stubs;
 import io.floe.actors.transit.Transit;
+import io.floe.api.log.RackTraffic;
 import io.floe.consensus.transit.Route;
 import io.floe.consensus.transit.StubLog;
 import io.floe.consensus.transit.TransitRules;
@@ -15,12 +17,15 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safety: belongs to the writer's actor.
 final class SegmentStubs {
   private final Transit transit;
+  private final TopicTraffic traffic;
   private final PartitionState partition;
   private final OpenSegment segment;
   private final StubLog<ByteBuffer> log =
       new StubLog<>(Transit.STUBS_KEPT_NANOS, TransitRules.SAFE);
 
-  SegmentStubs(Transit transit, PartitionState partition, OpenSegment segment) {
+  SegmentStubs(
+      Transit transit, TopicTraffic traffic, PartitionState partition, OpenSegment segment) {
+    this.traffic = traffic;
     this.transit = transit;
     this.partition = partition;
     this.segment = segment;
@@ -63,7 +68,11 @@ final class SegmentStubs {
         : log.plan(fromOffset, maxBytes, sentEnd);
   }
 
-  void sent(Route route, int sizeBytes) {
-    transit.sent(route, sizeBytes);
+  /// @param route null for a topic that does not use the store
+  void sent(@Nullable Route route, int sizeBytes) {
+    traffic.countByRack(RackTraffic.REPLICATION, route != Route.STORE, sizeBytes);
+    if (route != null) {
+      transit.sent(route, sizeBytes);
+    }
   }
 }

@@ -175,7 +175,9 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
       if (i != ownReplica) {
         boolean isInOtherRack = shared.transit().isInOtherRack(record.replicas().get(i).node());
         if (isInOtherRack && stubs == null) {
-          stubs = new SegmentStubs(shared.transit(), served, segment);
+          stubs =
+              new SegmentStubs(
+                  shared.transit(), shared.traffic().of(served.id().topic()), served, segment);
         }
         followers.add(
             new FollowerLink(

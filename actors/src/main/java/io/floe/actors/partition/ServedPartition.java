@@ -2,11 +2,14 @@ package io.floe.actors.partition;
 
 import io.floe.actors.metrics.TopicTraffic;
 import io.floe.actors.transit.Passage;
+import io.floe.actors.transit.RelayedAppend;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.LogReadException;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.log.RackTraffic;
 import io.floe.api.transaction.TransactionalWrite;
+import io.floe.consensus.transit.Route;
 import io.floe.model.ClusterClock;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
@@ -247,6 +250,24 @@ final class ServedPartition implements PartitionLog {
     appends.send(router(), batch, info, connection, kind, passage, onTaken, timed);
   }
 
+  /// Takes a batch that has been through another node's parcels.
+  void appendRelayed(RelayedAppend request, ByteBuffer batch, Passage passage, Runnable onTaken) {
+    Consumer<AppendResult> onResult = request.onResult();
+    if (request.isNotice()) {
+      onTaken.run();
+      // The relay's listener has an error of its own, and ignores this result.
+      appends.sendRefused(
+          router(), request.info(), () -> onResult.accept(PartitionDirectory.notWriter(id())));
+      return;
+    }
+    countByRack(RackTraffic.PRODUCE, passage.route() != Route.STORE, batch.remaining());
+    AppendKind kind =
+        request.write() == null
+            ? AppendKind.Plain.PLAIN
+            : new AppendKind.Transactional(request.write());
+    sendNow(batch, request.info(), kind, request.connection(), passage, onTaken, onResult);
+  }
+
   private ActorRef<PartitionCommand> router() {
     return Objects.requireNonNull(router);
   }
@@ -335,6 +356,11 @@ final class ServedPartition implements PartitionLog {
   @Override
   public void countDelivered(int sizeBytes) {
     traffic.delivered(sizeBytes);
+  }
+
+  @Override
+  public void countByRack(RackTraffic kind, boolean crosses, int sizeBytes) {
+    traffic.countByRack(kind, crosses, sizeBytes);
   }
 
   @Override

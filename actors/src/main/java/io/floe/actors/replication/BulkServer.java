@@ -1,5 +1,7 @@
 package io.floe.actors.replication;
 
+import io.floe.actors.metrics.TrafficMetrics;
+import io.floe.api.log.RackTraffic;
 import io.floe.consensus.replication.core.repair.SourcePacer;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.ReplicationMessage.FetchRefused;
@@ -7,6 +9,7 @@ import io.floe.model.LogSlice;
 import io.floe.model.NodeId;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.NodeRecord;
 import io.floe.storage.ReplicaStatus;
 import io.floe.storage.SegmentReads;
 import io.floe.storage.SegmentStore;
@@ -53,6 +56,8 @@ final class BulkServer {
   private final Executor mayBlock;
   private final Consumer<SegmentId> onDamaged;
   private final Supplier<MetadataState> metadata;
+  private final NodeId self;
+  private final TrafficMetrics traffic;
 
   /// Guarded by itself.
   private final SourcePacer pacer;
@@ -80,7 +85,10 @@ final class BulkServer {
       Executor mayBlock,
       Consumer<SegmentId> onDamaged,
       NodeId self,
-      Supplier<MetadataState> metadata) {
+      Supplier<MetadataState> metadata,
+      TrafficMetrics traffic) {
+    this.self = self;
+    this.traffic = traffic;
     this.metadata = metadata;
     this.pacer = new SourcePacer(self, System.nanoTime());
     this.onDamaged = onDamaged;
@@ -146,6 +154,7 @@ final class BulkServer {
         return;
       }
       charge(fetch, slice.sizeBytes());
+      countCrossing(from, fetch.segment(), slice.sizeBytes());
       offer(
           from,
           new ReplicationMessage.Fetched(
@@ -186,6 +195,17 @@ final class BulkServer {
       synchronized (pacer) {
         pacer.sent(metadata.get(), fetch.segment(), sizeBytes, System.nanoTime());
       }
+    }
+  }
+
+  private void countCrossing(NodeId to, SegmentId segment, int sizeBytes) {
+    NodeRecord own = metadata.get().node(self);
+    NodeRecord other = metadata.get().node(to);
+    ReplicaStatus status = store.status(segment);
+    if (own != null && other != null && status != null && own.isOutsideRack(other.rack())) {
+      traffic
+          .of(status.spec().partition().topic())
+          .countByRack(RackTraffic.REPAIR, true, sizeBytes);
     }
   }
 

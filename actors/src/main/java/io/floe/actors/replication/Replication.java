@@ -5,6 +5,7 @@ import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.FailoverSeals;
 import io.floe.actors.metrics.ReplicationMetrics;
+import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.actors.transit.Transit;
 import io.floe.consensus.metadata.core.MetadataEvent;
 import io.floe.consensus.node.SealEvent;
@@ -67,6 +68,7 @@ public final class Replication {
       ScrubSettings scrub,
       Consumer<Throwable> onFatal,
       ReplicationMetrics metrics,
+      TrafficMetrics traffic,
       Transit transit) {}
 
   /// What it wants of the node's partitions.
@@ -180,7 +182,14 @@ public final class Replication {
         StrandedSegments.create(parts.store(), plane.calls(), metadata::get), "stranded-segments");
     BulkServer bulk =
         new BulkServer(
-            parts.store(), plane, readable, parts.mayBlock(), this::damageMet, self, metadata::get);
+            parts.store(),
+            plane,
+            readable,
+            parts.mayBlock(),
+            this::damageMet,
+            self,
+            metadata::get,
+            parts.traffic());
     plane.owner(new Owner(host, seals, bulk));
     meet(state);
     reportDamagedReplicas(parts.store(), state);

@@ -67,6 +67,10 @@ final class BlockLoader {
   ///
   /// @return null if the node avoids the store or has no memory
   synchronized @Nullable Load join(BlockRef place) {
+    Block own = parcels.own.retain(place);
+    if (own != null) {
+      return new Load(own, CompletableFuture.completedFuture(Route.STORE), 0);
+    }
     Load load = loads.get(place);
     if (load == null) {
       load = parcels.avoidedFor() == null ? start(place) : null;
@@ -79,6 +83,7 @@ final class BlockLoader {
 
   /// Gives back the blocks that no writer refers to any more.
   synchronized void expire() {
+    parcels.own.expire(kept);
     long now = System.nanoTime();
     for (Iterator<Load> each = loads.values().iterator(); each.hasNext(); ) {
       Load load = each.next();

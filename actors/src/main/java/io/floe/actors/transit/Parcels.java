@@ -42,6 +42,11 @@ public final class Parcels {
 
     /// The node has stopped.
     void refuse();
+
+    /// Whether the writer is on another node, which this one follows.
+    default boolean isRelay() {
+      return false;
+    }
   }
 
   /// A block of the open parcel, or of one that is not yet released.
@@ -50,6 +55,8 @@ public final class Parcels {
 
     /// Set before the core hears that the upload has succeeded.
     @Nullable BlockRef place;
+
+    boolean hasRelayed;
 
     Packed(Block block) {
       this.block = block;
@@ -85,6 +92,8 @@ public final class Parcels {
   }
 
   private record Released(Waiting item, Passage passage) {}
+
+  final OwnBlocks own = new OwnBlocks();
 
   private final ParcelStore store;
   private final PagePool pages;
@@ -232,7 +241,11 @@ public final class Parcels {
       if (avoidedFor == null) {
         List<BlockRef> places = store.put(parcel, blocks.stream().map(each -> each.block).toList());
         for (int i = 0; i < blocks.size(); i++) {
-          blocks.get(i).place = places.get(i);
+          Packed packed = blocks.get(i);
+          packed.place = places.get(i);
+          if (packed.hasRelayed) {
+            own.keep(places.get(i), packed.block);
+          }
         }
         isStored = true;
       }
@@ -256,9 +269,12 @@ public final class Parcels {
       }
       Block block = packed.block;
       int position = block.sizeBytes();
-      if (!block.tryGrow(bodyBytes)) {
-        return 0;
+      while (!block.tryGrow(bodyBytes)) {
+        if (!own.releaseOldest()) {
+          return 0;
+        }
       }
+      packed.hasRelayed |= item.destination.isRelay();
       block.write(position, batch, batch.position() + BatchHeader.SIZE_BYTES, bodyBytes);
       block.retain();
       openBlocks.put(item.followers, packed);

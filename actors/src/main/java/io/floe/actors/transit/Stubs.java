@@ -30,6 +30,10 @@ public final class Stubs {
     return stub.putInt(BatchHeader.SIZE_BYTES, position);
   }
 
+  static int position(ByteBuffer stub) {
+    return stub.getInt(BatchHeader.SIZE_BYTES);
+  }
+
   public static ByteBuffer join(List<StubLog.Batch<ByteBuffer>> batches) {
     ByteBuffer stubs = ByteBuffer.allocate(batches.size() * STUB_BYTES);
     batches.forEach(batch -> stubs.put(Objects.requireNonNull(batch.stub()).duplicate()));

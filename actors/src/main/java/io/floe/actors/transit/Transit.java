@@ -12,10 +12,11 @@ import io.floe.consensus.replication.message.BlockRef;
 import io.floe.consensus.transit.ParcelLimits;
 import io.floe.consensus.transit.Route;
 import io.floe.model.NodeId;
+import io.floe.model.PartitionId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReplicaId;
-import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.storage.objects.ObjectStore;
 import java.nio.ByteBuffer;
@@ -23,8 +24,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +39,9 @@ public final class Transit implements FindingSource, MetricSource {
   /// How long after its append a batch is sent as a stub.
   public static final long STUBS_KEPT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /// Outlasts the clients' usual backoff of up to a second.
+  private static final long DIRECT_AFTER_MOVE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private static final Pace UPKEEP = Pace.every(Duration.ofSeconds(1));
 
   private record WithStore(
@@ -44,6 +50,7 @@ public final class Transit implements FindingSource, MetricSource {
   private final NodeId self;
   private final TransitMetrics metrics = new TransitMetrics();
   private final RecentRoutes recent = new RecentRoutes();
+  private final Map<PartitionId, Long> movedNanos = new ConcurrentHashMap<>();
   private volatile MetadataState metadata;
   private volatile @Nullable WithStore running;
 
@@ -83,7 +90,9 @@ public final class Transit implements FindingSource, MetricSource {
             UPKEEP,
             () -> {
               loader.expire();
-              recent.sample(metrics.totals(), System.nanoTime());
+              long now = System.nanoTime();
+              recent.sample(metrics.totals(), now);
+              movedNanos.values().removeIf(moved -> now - moved >= DIRECT_AFTER_MOVE_NANOS);
             });
     jobs.onClose(parcels::stop);
     jobs.onClose(store::close);
@@ -123,10 +132,35 @@ public final class Transit implements FindingSource, MetricSource {
     return own != null && other != null && own.isOutsideRack(other.rack());
   }
 
-  /// The nodes of a segment's replicas in other racks, in order.
-  public List<NodeId> inOtherRacks(SegmentRecord segment) {
-    List<NodeId> nodes = new ArrayList<>(segment.replicas().size());
-    for (ReplicaId replica : segment.replicas()) {
+  MetadataState metadata() {
+    return metadata;
+  }
+
+  /// Notes that a partition has a new open segment.
+  ///
+  /// @param before the metadata with the previous one
+  public void opened(PartitionId id, MetadataState before) {
+    TopicRecord topic = metadata.topic(id.topic());
+    PartitionRecord old = before.partition(id);
+    PartitionRecord now = metadata.partition(id);
+    if (running != null && topic != null && topic.hasStoreTransit() && old != null && now != null) {
+      if (!now.last().writer().equals(old.last().writer())
+          || !now.last().replicas().containsAll(old.last().replicas())) {
+        movedNanos.put(id, System.nanoTime());
+      }
+    }
+  }
+
+  /// The nodes that should get a batch of a `store` topic through the store, in order: its replicas
+  /// in other racks. There are none just after a partition has lost its leader or a relay, because
+  /// producers then repeat their batches one at a time, and each would wait for a parcel.
+  public List<NodeId> recipients(PartitionId id, PartitionRecord partition) {
+    Long moved = movedNanos.get(id);
+    if (moved != null && System.nanoTime() - moved < DIRECT_AFTER_MOVE_NANOS) {
+      return List.of();
+    }
+    List<NodeId> nodes = new ArrayList<>(partition.last().replicas().size());
+    for (ReplicaId replica : partition.last().replicas()) {
       if (isInOtherRack(replica.node())) {
         nodes.add(replica.node());
       }
@@ -137,8 +171,13 @@ public final class Transit implements FindingSource, MetricSource {
 
   /// Copies the stubs of a frame, and starts to load their block.
   public ReceivedStubs receive(BlockRef block, ByteBuffer stubs) {
+    return new ReceivedStubs(stubs, load(block));
+  }
+
+  /// See [BlockLoader#join].
+  BlockLoader.@Nullable Load load(BlockRef block) {
     WithStore current = running;
-    return new ReceivedStubs(stubs, current == null ? null : current.loader().join(block));
+    return current == null ? null : current.loader().join(block);
   }
 
   /// Counts a frame to a follower in another rack.

@@ -7,6 +7,7 @@ import static io.floe.actors.replication.ReplicationRig.sealedOn;
 import static io.floe.model.metadata.ReplicationThrottle.LEADER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.consensus.replication.message.ReplicationMessage.FetchRefused;
@@ -48,7 +49,8 @@ class BulkServerTest {
             begun::add,
             segment -> {},
             PEER,
-            () -> MetadataState.EMPTY);
+            () -> MetadataState.EMPTY,
+            new TrafficMetrics());
     for (int i = 0; i < 8; i++) {
       server.serve(PEER, new ReplicationMessage.Fetch(i, SEGMENT, 0, 100, 1_000, true));
     }
@@ -71,7 +73,8 @@ class BulkServerTest {
             threads::add,
             segment -> {},
             PEER,
-            () -> MetadataState.EMPTY);
+            () -> MetadataState.EMPTY,
+            new TrafficMetrics());
     for (int i = 0; i < 1_000; i++) {
       server.serve(PEER, new ReplicationMessage.FetchTable(i, new SegmentId(i + 1)));
     }
@@ -147,7 +150,8 @@ class BulkServerTest {
             Runnable::run,
             _ -> {},
             SELF.id(),
-            () -> state);
+            () -> state,
+            new TrafficMetrics());
     target
         .testedPlane()
         .owner(

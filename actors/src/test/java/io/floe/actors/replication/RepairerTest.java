@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.actors.TestKits;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
+import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.actors.transit.Transit;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.placement.LivenessView;
@@ -132,6 +133,7 @@ class RepairerTest {
             new ScrubSettings(Duration.ZERO, 1, 1, dir),
             cause -> {},
             new ReplicationMetrics(),
+            new TrafficMetrics(),
             new Transit(new NodeId(1), MetadataState.EMPTY));
     Behavior<Repairer.Command> repairer =
         Repairer.create(

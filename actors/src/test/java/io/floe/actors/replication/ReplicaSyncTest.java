@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.actors.TestKits;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.ReplicationMetrics;
+import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.actors.partition.Footers;
 import io.floe.actors.partition.ObjectSegments;
 import io.floe.actors.transit.Stubs;
@@ -373,6 +374,7 @@ class ReplicaSyncTest {
         new ScrubSettings(Duration.ZERO, 1, 1, dir.resolve("scrubbed")),
         FATAL::add,
         new ReplicationMetrics(),
+        new TrafficMetrics(),
         new Transit(new NodeId(1), MetadataState.EMPTY));
   }
 

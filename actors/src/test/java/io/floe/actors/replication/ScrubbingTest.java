@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.actors.TestKits;
 import io.floe.actors.metrics.ReplicationMetrics;
+import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.actors.transit.Transit;
 import io.floe.api.admin.VerificationReport;
 import io.floe.consensus.metadata.core.MetadataCommand;
@@ -85,6 +86,7 @@ class ScrubbingTest {
             new ScrubSettings(Duration.ZERO, 1, 1, dir.resolve("scrubbed")),
             cause -> {},
             new ReplicationMetrics(),
+            new TrafficMetrics(),
             new Transit(new NodeId(1), MetadataState.EMPTY));
     ActorRef<Scrubbing.Command> scrubbing =
         kit.spawn(

@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       ClusterCommand.Status.class,
+      TrafficCommand.class,
       ClusterCommand.AddVoter.class,
       ClusterCommand.RemoveNode.class,
       ClusterCommand.TransferLeader.class,
@@ -49,7 +50,7 @@ public final class ClusterCommand implements Runnable {
     if (spec != null) {
       throw new ParameterException(
           spec.commandLine(),
-          "expected a subcommand: status, upgrade, add-voter, remove-node, transfer-leader, drain, rebalance,"
+          "expected a subcommand: status, traffic, upgrade, add-voter, remove-node, transfer-leader, drain, rebalance,"
               + " reassignments, force-seal or recover");
     }
   }

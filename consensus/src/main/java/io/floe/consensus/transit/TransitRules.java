@@ -19,6 +19,26 @@ public interface TransitRules {
     return true;
   }
 
+  /// Otherwise a relay's connection numbers hide that it has lost a batch.
+  default boolean renumbersAfterLoss() {
+    return true;
+  }
+
+  /// Otherwise a relay repeats a call that got no answer.
+  default boolean sendsAtMostOnce() {
+    return true;
+  }
+
+  /// Otherwise a relay reports the batches of an unanswered call as refused.
+  default boolean doubtsAnUnansweredCall() {
+    return true;
+  }
+
+  /// Otherwise a writer appends the batches of a call that a later one has overtaken.
+  default boolean dropsOvertakenCalls() {
+    return true;
+  }
+
   /// Otherwise the writes of a recovery wait behind stubs that no longer matter.
   default boolean waitsOnlyForWantedBlocks() {
     return true;

@@ -132,7 +132,7 @@ public final class LimitRefusals {
   }
 
   /// An embedding application's log may not escape what would forge a line or steer a terminal.
-  private static String printable(String text) {
+  public static String printable(String text) {
     StringBuilder shown = new StringBuilder();
     text.codePoints()
         .limit(TEXT_CHARS_MAX)

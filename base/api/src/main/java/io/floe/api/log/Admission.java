@@ -97,7 +97,7 @@ public final class Admission {
     ///
     /// @param write the request's transaction, or null if it names none
     public void appendTo(
-        PartitionLog log,
+        AppendTarget log,
         @Nullable TransactionalWrite write,
         long connection,
         Runnable onTaken,

@@ -4,6 +4,7 @@ import io.floe.api.Caller;
 import io.floe.api.limits.LimitRefusals;
 import io.floe.model.ClusterClock;
 import io.floe.model.PartitionId;
+import io.floe.model.TopicId;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -24,9 +25,19 @@ public interface Log extends MetadataView {
   /// This node's follower replica of a partition, for nearby readers; null if it has none.
   @Nullable PartitionReplica replica(Caller caller, PartitionId id);
 
+  /// Passes appends on to whichever node leads the partition then; null if this log cannot.
+  default @Nullable AppendTarget relay(Caller caller, PartitionId id) {
+    return null;
+  }
+
   /// Allocates a producer id that is unique in the cluster, forever. Fails with
   /// `AccessDeniedException` for a caller that may write no topic.
   CompletionStage<Long> nextProducerId(Caller caller);
+
+  /// What this node has counted of a topic since its start.
+  default RackBytes rackBytes(TopicId topic) {
+    return RackBytes.NONE;
+  }
 
   /// The cluster's time of day. The default is for logs in memory.
   default ClusterClock clock() {

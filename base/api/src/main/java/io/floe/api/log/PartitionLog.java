@@ -1,6 +1,5 @@
 package io.floe.api.log;
 
-import io.floe.api.transaction.TransactionalWrite;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchInfo;
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// call them on a thread that may block. They return a completed future unless they need another
 /// node. An incomplete future completes on a thread of the node, which its callbacks must not
 /// block.
-public interface PartitionLog {
+public interface PartitionLog extends AppendTarget {
 
   PartitionId id();
 
@@ -72,38 +71,6 @@ public interface PartitionLog {
   /// @param onResult called once, on a thread of the log, and must not block
   void append(ByteBuffer batch, BatchInfo info, Consumer<AppendResult> onResult);
 
-  /// Appends as above, for a listener whose producers repeat several batches at once, and that
-  /// needs the batch's memory back before the result: that takes as long as too few replicas
-  /// answer.
-  ///
-  /// @param connection above 0, and the same only for batches that came over one connection; or 0
-  ///   for a producer that repeats batches as above
-  /// @param onTaken called once when the batch belongs to the caller again, at the latest with the
-  ///   result; on any thread, and must not block
-  void append(
-      ByteBuffer batch,
-      BatchInfo info,
-      long connection,
-      Runnable onTaken,
-      Consumer<AppendResult> onResult);
-
-  /// Tells that the listener has refused a producer's first batch for what it is, and the producer
-  /// will send it again, or in parts. Its next one, which may be on its way, must not pass as its
-  /// first.
-  ///
-  /// @param onRecorded called once, on a thread of the log, and must not block
-  void refused(BatchInfo first, Runnable onRecorded);
-
-  /// Appends a transactional batch. One that opens a transaction here waits, with its producer's
-  /// later batches, until the coordinator has confirmed it. The other methods refuse such batches.
-  void appendTransactional(
-      ByteBuffer batch,
-      BatchInfo info,
-      TransactionalWrite write,
-      long connection,
-      Runnable onTaken,
-      Consumer<AppendResult> onResult);
-
   /// Appends a coordinator's marker; only for `Caller.NODE`. The result is [AppendResult.Acked]
   /// only when a marker for this transaction, or a newer epoch of its producer, is committed. After
   /// any other result the sender tries again.
@@ -127,12 +94,12 @@ public interface PartitionLog {
   /// The producers that the leader remembers. Fails with [LogReadException].
   CompletionStage<List<ActiveProducer>> producers();
 
-  /// Counts a batch that the listener has refused as invalid, for the metrics.
-  default void countInvalid() {}
-
   /// Counts bytes that were read and go to a client, for the metrics. [#read] does not count,
   /// because the node also reads for itself, and a response may have no room for what was read.
   default void countDelivered(int sizeBytes) {}
+
+  /// Counts the bytes of a client that has named its rack.
+  default void countByRack(RackTraffic traffic, boolean crosses, int sizeBytes) {}
 
   /// Reads committed batches from the one that contains `offset`. Errors are values of [LogRead].
   ///

@@ -55,7 +55,10 @@ public enum PeerService {
   /// A node asks for the time of day.
   CLOCK(29, true),
   /// The doctor asks a node about itself, or to examine the cluster.
-  HEALTH(30, true);
+  HEALTH(30, true),
+
+  /// A node passes producers' batches to their leader, and collects the results.
+  RELAY(31, false);
 
   private final int code;
   private final boolean isUrgent;

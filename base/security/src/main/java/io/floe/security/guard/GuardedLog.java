@@ -2,14 +2,17 @@ package io.floe.security.guard;
 
 import io.floe.api.Caller;
 import io.floe.api.limits.LimitRefusals;
+import io.floe.api.log.AppendTarget;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
+import io.floe.api.log.RackBytes;
 import io.floe.api.log.SchemaValidation;
 import io.floe.api.security.Access;
 import io.floe.model.ClusterClock;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
@@ -45,6 +48,15 @@ public final class GuardedLog implements Log {
     }
     PartitionLog guarded = guarded(caller, id, replica.log());
     return guarded == null ? null : new PartitionReplica(guarded, replica.quietNanos());
+  }
+
+  @Override
+  public @Nullable AppendTarget relay(Caller caller, PartitionId id) {
+    AppendTarget relay = log.relay(caller, id);
+    TopicRecord topic = log.metadata().topic(id.topic());
+    return relay == null || topic == null
+        ? null
+        : new GuardedAppends.Relay(relay, access, caller, Resource.topic(topic.name()));
   }
 
   private @Nullable PartitionLog guarded(Caller caller, PartitionId id, PartitionLog partition) {
@@ -88,6 +100,11 @@ public final class GuardedLog implements Log {
   @Override
   public SchemaValidation schemaValidation() {
     return log.schemaValidation();
+  }
+
+  @Override
+  public RackBytes rackBytes(TopicId topic) {
+    return log.rackBytes(topic);
   }
 
   @Override

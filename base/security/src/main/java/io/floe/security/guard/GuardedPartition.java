@@ -5,9 +5,9 @@ import io.floe.api.log.AppendResult;
 import io.floe.api.log.LogRead;
 import io.floe.api.log.LogReadException;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.log.RackTraffic;
 import io.floe.api.security.Access;
 import io.floe.api.security.AccessDeniedException;
-import io.floe.api.transaction.TransactionalWrite;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchInfo;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// A partition that asks for its caller's rights at each append, read and search, so that a handle
 /// that is kept follows the ACLs. Two handles of one partition and caller are equal.
 record GuardedPartition(PartitionLog log, Access access, Caller caller, Resource topic)
-    implements PartitionLog {
+    implements PartitionLog, GuardedAppends {
 
   @Override
   public void append(ByteBuffer batch, BatchInfo info, Consumer<AppendResult> onResult) {
@@ -36,39 +36,6 @@ record GuardedPartition(PartitionLog log, Access access, Caller caller, Resource
       log.append(batch, info, onResult);
     } else {
       onResult.accept(deniedAppend(ResourceType.TOPIC));
-    }
-  }
-
-  @Override
-  public void append(
-      ByteBuffer batch,
-      BatchInfo info,
-      long connection,
-      Runnable onTaken,
-      Consumer<AppendResult> onResult) {
-    if (may(AclOperation.WRITE)) {
-      log.append(batch, info, connection, onTaken, onResult);
-    } else {
-      onTaken.run();
-      onResult.accept(deniedAppend(ResourceType.TOPIC));
-    }
-  }
-
-  @Override
-  public void appendTransactional(
-      ByteBuffer batch,
-      BatchInfo info,
-      TransactionalWrite write,
-      long connection,
-      Runnable onTaken,
-      Consumer<AppendResult> onResult) {
-    Resource id = Resource.transactionalId(write.transactionalId());
-    boolean mayUseId = access.authorize(caller, AclOperation.WRITE, id);
-    if (mayUseId && may(AclOperation.WRITE)) {
-      log.appendTransactional(batch, info, write, connection, onTaken, onResult);
-    } else {
-      onTaken.run();
-      onResult.accept(deniedAppend(mayUseId ? ResourceType.TOPIC : id.type()));
     }
   }
 
@@ -99,15 +66,6 @@ record GuardedPartition(PartitionLog log, Access access, Caller caller, Resource
   }
 
   @Override
-  public void refused(BatchInfo first, Runnable onRecorded) {
-    if (may(AclOperation.WRITE)) {
-      log.refused(first, onRecorded);
-    } else {
-      onRecorded.run();
-    }
-  }
-
-  @Override
   public CompletableFuture<LogRead> read(long offset, int maxBytes) {
     return may(AclOperation.READ) ? log.read(offset, maxBytes) : failedRead();
   }
@@ -131,12 +89,6 @@ record GuardedPartition(PartitionLog log, Access access, Caller caller, Resource
 
   private boolean may(AclOperation operation) {
     return access.authorize(caller, operation, topic);
-  }
-
-  private AppendResult deniedAppend(ResourceType type) {
-    return new AppendResult.Refused(
-        AppendResult.Reason.NOT_AUTHORIZED,
-        String.valueOf(AccessDeniedException.of(caller, AclOperation.WRITE, type).getMessage()));
   }
 
   private CompletableFuture<LogRead> failedRead() {
@@ -229,12 +181,12 @@ record GuardedPartition(PartitionLog log, Access access, Caller caller, Resource
   }
 
   @Override
-  public void countInvalid() {
-    log.countInvalid();
+  public void countDelivered(int sizeBytes) {
+    log.countDelivered(sizeBytes);
   }
 
   @Override
-  public void countDelivered(int sizeBytes) {
-    log.countDelivered(sizeBytes);
+  public void countByRack(RackTraffic traffic, boolean crosses, int sizeBytes) {
+    log.countByRack(traffic, crosses, sizeBytes);
   }
 }

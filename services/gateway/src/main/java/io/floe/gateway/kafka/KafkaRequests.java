@@ -38,6 +38,7 @@ import io.floe.gateway.kafka.produce.ProducerIdRequests;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.KafkaErrors;
 import io.floe.gateway.kafka.protocol.LeaderWaits;
+import io.floe.gateway.kafka.protocol.NearbyLeaders;
 import io.floe.gateway.kafka.protocol.RequestContexts;
 import io.floe.gateway.kafka.protocol.RequestTime;
 import io.floe.gateway.kafka.share.ShareFetchRequests;
@@ -149,6 +150,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
 
   private final LeaderWaits leaderWaits;
   private final SilentNodes silentNodes;
+  private final NearbyLeaders nearbyLeaders;
   private final ProduceRequests produce;
   private final ProducerIdRequests producerIds;
   private final FetchRequests fetch;
@@ -213,7 +215,11 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     timer.setRemoveOnCancelPolicy(true);
     leaderWaits = new LeaderWaits(log, settings.leaderWaitMax(), jobs, System::nanoTime);
     silentNodes = new SilentNodes(log, settings.listeners(), jobs);
-    produce = new ProduceRequests(log, access, leaderWaits, settings, validators, compressors);
+    nearbyLeaders = new NearbyLeaders(log, admin);
+    node.findings().register(nearbyLeaders);
+    produce =
+        new ProduceRequests(
+            log, access, leaderWaits, nearbyLeaders, settings, validators, compressors);
     producerIds = new ProducerIdRequests(log);
     fetch =
         new FetchRequests(
@@ -221,7 +227,8 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
     node.metrics().register(fetch);
     offsets = new OffsetRequests(log, readers);
     topics = new TopicRequests(log, admin, settings, coordinator, node.security().quotas());
-    metadata = new MetadataRequests(log, leaderWaits, silentNodes, admin, settings, topics);
+    metadata =
+        new MetadataRequests(log, leaderWaits, nearbyLeaders, silentNodes, admin, settings, topics);
     Transactions local = node.transactions().local();
     transactions = new TransactionRequests(log, local);
     transactionAdmin = new TransactionAdminRequests(log, local, readers);
@@ -337,6 +344,7 @@ public final class KafkaRequests implements RequestHandler, AutoCloseable {
 
   private void dispatch(Call<AbstractRequest> call) {
     silentNodes.observe(call);
+    nearbyLeaders.observe(call);
     AccessDeniedException denial = call.rights().denial();
     if (denial != null) {
       call.refuse(KafkaErrors.of(denial).exception());

@@ -40,6 +40,22 @@ paths:
               schema: {$ref: "#/components/schemas/Cluster"}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/cluster/traffic:
+    get:
+      tags: [Cluster]
+      operationId: getClusterTraffic
+      summary: Get the bytes that have crossed racks, by topic and cause
+      description: >-
+        Adds up what each node has counted since its start. It counts whole batches, without the
+        headers of messages and packets.
+      responses:
+        "200":
+          description: The topics with traffic; most crossed bytes first.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ClusterTraffic"}
+        default: {$ref: "#/components/responses/Problem"}
+
   /v1/health:
     get:
       tags: [Cluster]
@@ -2408,6 +2424,45 @@ components:
           description: The first 100, as `topic-number`.
         what: {type: string}
         advice: {type: string}
+
+    ClusterTraffic:
+      type: object
+      required: [nodes, topics]
+      properties:
+        nodes:
+          type: array
+          items:
+            type: object
+            required: [id, rack, since]
+            properties:
+              id: {type: integer}
+              rack: {type: string, nullable: true}
+              since:
+                type: integer
+                format: int64
+                nullable: true
+                description: When its counts began. Null if it did not answer.
+        topics:
+          type: array
+          items:
+            type: object
+            required: [name, transit, bytes]
+            properties:
+              name: {type: string}
+              transit: {type: string, enum: [direct, store]}
+              bytes: {$ref: "#/components/schemas/RackBytes"}
+
+    RackBytes:
+      type: object
+      required: [replication, repair, produce, fetch, producedWithoutRack, fetchedWithoutRack, throughStore]
+      properties:
+        replication: {type: integer, format: int64, description: From leaders to followers.}
+        repair: {type: integer, format: int64, description: Stored batches that other nodes asked for.}
+        produce: {type: integer, format: int64, description: From Kafka producers that name their rack.}
+        fetch: {type: integer, format: int64, description: To Kafka consumers that name their rack.}
+        producedWithoutRack: {type: integer, format: int64, description: "By other clients, which may have crossed."}
+        fetchedWithoutRack: {type: integer, format: int64, description: "By other clients, which may have crossed."}
+        throughStore: {type: integer, format: int64, description: Replicated through the object store instead.}
 
     Features:
       type: object

@@ -70,7 +70,11 @@ class TransitSimulationTest {
     "RELEASED_WHEN_UPLOADED, P3",
     "DIRECT_BATCH_OVERTAKES_A_PARCEL, P3",
     "REPEATED_FRAME_HAS_STUBS, is repeated with stubs",
-    "FENCED_REPLICA_WAITS_FOR_A_BLOCK, waits for a block"
+    "FENCED_REPLICA_WAITS_FOR_A_BLOCK, waits for a block",
+    "CONSTANT_CONNECTION_NUMBER, P5",
+    "RELAY_REPEATS_A_CALL, P3 Relay",
+    "TIMEOUT_REPORTED_AS_REFUSAL, P6",
+    "OVERTAKEN_CALL_APPENDED, P3 Relay"
   })
   void catchesAPlantedBug(TransitBug bug, String symptom) {
     for (long seed = 1; seed <= SEEDS_MAX; seed++) {

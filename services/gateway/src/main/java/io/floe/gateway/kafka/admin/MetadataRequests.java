@@ -5,6 +5,7 @@ import io.floe.api.log.MetadataView;
 import io.floe.gateway.kafka.protocol.AuthorizedOperations;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.LeaderWaits;
+import io.floe.gateway.kafka.protocol.NearbyLeaders;
 import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.gateway.kafka.protocol.Vacancy;
 import io.floe.gateway.kafka.silence.SilentNodes;
@@ -59,6 +60,7 @@ public final class MetadataRequests {
 
   private final MetadataView log;
   private final LeaderWaits leaderWaits;
+  private final NearbyLeaders nearbyLeaders;
   private final SilentNodes silentNodes;
   private final Admin admin;
   private final GatewaySettings settings;
@@ -67,12 +69,14 @@ public final class MetadataRequests {
   public MetadataRequests(
       MetadataView log,
       LeaderWaits leaderWaits,
+      NearbyLeaders nearbyLeaders,
       SilentNodes silentNodes,
       Admin admin,
       GatewaySettings settings,
       TopicRequests topics) {
     this.log = log;
     this.leaderWaits = leaderWaits;
+    this.nearbyLeaders = nearbyLeaders;
     this.silentNodes = silentNodes;
     this.admin = admin;
     this.settings = settings;
@@ -273,6 +277,9 @@ public final class MetadataRequests {
     for (PartitionRecord partition : topic.partitions()) {
       NodeRecord leader = Topology.leader(log, state, partition);
       Errors error = leader == null ? Errors.LEADER_NOT_AVAILABLE : Errors.NONE;
+      if (leader != null) {
+        leader = nearbyLeaders.of(call, state, topic, partition, leader);
+      }
       if (leader != null && !leader.hasListener(call.listener())) {
         leader = null;
         error =

@@ -67,7 +67,7 @@ final class FetchReader {
     this.executor = executor;
     this.delay = delay;
     this.emptyBatches = new EmptyBatches(call.version());
-    this.response = new FetchResponseBuilder(call, session, bytesMax);
+    this.response = new FetchResponseBuilder(call, session, bytesMax, targets);
   }
 
   /// Called on the network thread, after all earlier responses have been sent.
@@ -239,7 +239,6 @@ final class FetchReader {
   private void answer() {
     FetchResponse built = response.build();
     call.charge(QuotaKind.FETCH_BYTES, response.recordBytes());
-    targets.countSent(call, response.recordBytes());
     long heldBytes = response.memoryBytes();
     call.answer(
         built,

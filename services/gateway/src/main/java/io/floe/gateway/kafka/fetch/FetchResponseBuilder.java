@@ -49,12 +49,15 @@ final class FetchResponseBuilder implements AutoCloseable {
   private final Call<FetchRequest> call;
   private final SessionFetch session;
   private final int bytesMax;
+  private final FetchTargets targets;
   private final FetchResponseData data = new FetchResponseData();
   private final List<LogSlice> slices = new ArrayList<>();
   private @Nullable FetchableTopicResponse topic;
   private long sizeBytes;
 
-  FetchResponseBuilder(Call<FetchRequest> call, SessionFetch session, int bytesMax) {
+  FetchResponseBuilder(
+      Call<FetchRequest> call, SessionFetch session, int bytesMax, FetchTargets targets) {
+    this.targets = targets;
     this.call = call;
     this.session = session;
     this.bytesMax = bytesMax;
@@ -176,7 +179,7 @@ final class FetchResponseBuilder implements AutoCloseable {
       return MemoryRecords.EMPTY;
     }
     slices.add(slice);
-    log.countDelivered(slice.sizeBytes());
+    targets.countSent(call, log, slice.sizeBytes());
     try {
       BaseRecords adapted = null;
       if (isAtSealedEnd) {

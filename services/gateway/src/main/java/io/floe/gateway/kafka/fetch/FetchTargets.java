@@ -3,6 +3,7 @@ package io.floe.gateway.kafka.fetch;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
+import io.floe.api.log.RackTraffic;
 import io.floe.gateway.kafka.protocol.Call;
 import io.floe.gateway.kafka.protocol.Partitions;
 import io.floe.gateway.kafka.protocol.Partitions.Lookup;
@@ -132,11 +133,15 @@ final class FetchTargets {
     return entry != null && entry.isEvicted();
   }
 
-  /// Counts the records of a response if the client has named another rack than this node's.
-  void countSent(Call<FetchRequest> call, long recordBytes) {
-    NodeRecord self = log.metadata().node(log.nodeId());
-    if (self != null && self.isOutsideRack(call.request().data().rackId())) {
-      crossRackBytes.add(recordBytes);
+  /// Counts records that a response takes, also by rack if the client has named one.
+  void countSent(Call<FetchRequest> call, PartitionLog from, int sizeBytes) {
+    from.countDelivered(sizeBytes);
+    String rack = call.request().data().rackId();
+    NodeRecord self = rack.isEmpty() ? null : log.metadata().node(log.nodeId());
+    if (self != null && self.rack() != null) {
+      boolean crosses = self.isOutsideRack(rack);
+      from.countByRack(RackTraffic.FETCH, crosses, sizeBytes);
+      crossRackBytes.add(crosses ? sizeBytes : 0);
     }
   }
 

@@ -4,15 +4,20 @@ import io.floe.api.limits.Limit;
 import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.Log;
+import io.floe.api.log.PartitionLog;
+import io.floe.api.log.RackTraffic;
 import io.floe.api.log.RegistryView;
 import io.floe.api.security.Access;
 import io.floe.api.security.SchemaRights;
 import io.floe.api.transaction.TransactionalWrite;
 import io.floe.gateway.kafka.protocol.Call;
+import io.floe.gateway.kafka.protocol.ClientRack;
 import io.floe.gateway.kafka.protocol.KafkaErrors;
 import io.floe.gateway.kafka.protocol.LeaderWaits;
+import io.floe.gateway.kafka.protocol.NearbyLeaders;
 import io.floe.gateway.kafka.protocol.Partitions;
 import io.floe.gateway.kafka.protocol.Partitions.Lookup;
+import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.gateway.kafka.protocol.TransactionErrors;
 import io.floe.gateway.kafka.protocol.Vacancy;
 import io.floe.gateway.network.Answer;
@@ -29,6 +34,7 @@ import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
+import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.security.QuotaKind;
 import io.floe.model.transaction.TransactionError;
@@ -97,6 +103,7 @@ public final class ProduceRequests {
   private final Log log;
   private final Access access;
   private final LeaderWaits leaderWaits;
+  private final NearbyLeaders nearbyLeaders;
   private final Partitions partitions;
   private final Admission admission;
   private final ConnectionQueues queues = new ConnectionQueues();
@@ -109,6 +116,7 @@ public final class ProduceRequests {
       Log log,
       Access access,
       LeaderWaits leaderWaits,
+      NearbyLeaders nearbyLeaders,
       GatewaySettings settings,
       Executor validators,
       Executor compressors) {
@@ -117,6 +125,7 @@ public final class ProduceRequests {
     this.log = log;
     this.access = access;
     this.leaderWaits = leaderWaits;
+    this.nearbyLeaders = nearbyLeaders;
     this.partitions = new Partitions(log);
     this.admission = new Admission(settings.batchBytesMax(), log.clock());
   }
@@ -139,14 +148,14 @@ public final class ProduceRequests {
       return;
     }
     for (int i = 0; i < pending.size(); i++) {
-      Lookup lookup = pending.find(i);
-      if (refusal != Errors.NONE && !lookup.isDenied()) {
+      ProduceTarget target = pending.find(i);
+      if (refusal != Errors.NONE && !target.isDenied()) {
         pending.fail(i, refusal, refusal.message());
         continue;
       }
-      if (pending.isSlow(i, lookup)
-          || awaitedVacancy(lookup) != null
-          || !tryAppend(pending, i, lookup)) {
+      if (pending.isSlow(i, target)
+          || awaitedVacancy(target) != null
+          || !tryAppend(pending, i, target)) {
         appendOnOtherThreads(pending, i);
         return;
       }
@@ -162,10 +171,10 @@ public final class ProduceRequests {
     Executor threads = validators;
     Map<Integer, Vacancy> held = new LinkedHashMap<>();
     for (int i = first; i < pending.size(); i++) {
-      Lookup lookup = pending.find(i);
-      Vacancy vacancy = awaitedVacancy(lookup);
+      ProduceTarget target = pending.find(i);
+      Vacancy vacancy = awaitedVacancy(target);
       if (vacancy == null) {
-        threads = pending.isSlow(i, lookup) ? compressors : validators;
+        threads = pending.isSlow(i, target) ? compressors : validators;
         enqueueAppend(pending, i, threads);
       } else {
         held.put(i, vacancy);
@@ -193,8 +202,8 @@ public final class ProduceRequests {
         });
   }
 
-  private @Nullable Vacancy awaitedVacancy(Lookup lookup) {
-    return lookup instanceof Lookup.NotServed not
+  private @Nullable Vacancy awaitedVacancy(ProduceTarget target) {
+    return target instanceof ProduceTarget.Closed(Lookup.NotServed not)
             && not.vacancy() != null
             && leaderWaits.isWorthWaiting(not.vacancy())
         ? not.vacancy()
@@ -207,12 +216,12 @@ public final class ProduceRequests {
 
   private void appendInQueue(Pending pending, int i) {
     // The partition may have another writer by the time the task runs.
-    Lookup lookup = pending.find(i);
-    if (!tryAppend(pending, i, lookup)) {
+    ProduceTarget target = pending.find(i);
+    if (!tryAppend(pending, i, target)) {
       queues.continueAfter(
           pending.call.exchange().connectionNumber(),
           pending.registry.askQuorum(),
-          pending.isSlow(i, lookup) ? compressors : validators,
+          pending.isSlow(i, target) ? compressors : validators,
           task(pending.call, () -> appendInQueue(pending, i)));
     }
   }
@@ -240,11 +249,11 @@ public final class ProduceRequests {
   }
 
   /// Returns false, and leaves the batch unanswered, if it must wait for the metadata quorum.
-  private boolean tryAppend(Pending pending, int i, Lookup lookup) {
-    switch (lookup) {
-      case Lookup.NotServed not -> pending.fail(i, not);
-      case Lookup.Served served -> {
-        PartitionId id = served.log().id();
+  private boolean tryAppend(Pending pending, int i, ProduceTarget target) {
+    switch (target) {
+      case ProduceTarget.Closed(Lookup.NotServed not) -> pending.fail(i, not);
+      case ProduceTarget.Open served -> {
+        PartitionId id = served.id();
         if (!pending.isFirstOf(id, i)) {
           pending.fail(i, Errors.INVALID_REQUEST, "partition " + id + " is twice in the request");
           return true;
@@ -259,7 +268,8 @@ public final class ProduceRequests {
         if (admitted != null) {
           Exchange exchange = pending.call.exchange();
           BatchKind kind = admitted.info().kind();
-          int epoch = served.log().epoch();
+          int epoch = served.epoch();
+          pending.countByRack(served, admitted.info().sizeBytes());
           exchange.hold();
           admitted.appendTo(
               served.log(),
@@ -279,7 +289,11 @@ public final class ProduceRequests {
 
   /// The batch to append, or null after saying what is wrong with it.
   private Admission.@Nullable Admitted admitted(
-      Pending pending, int i, Lookup.Served served, ByteBuffer batch, Admission.Result checked) {
+      Pending pending,
+      int i,
+      ProduceTarget.Open served,
+      ByteBuffer batch,
+      Admission.Result checked) {
     return switch (checked) {
       case Admission.Unconfirmed unconfirmed -> {
         Errors error = KafkaErrors.of(unconfirmed.result().reason());
@@ -315,7 +329,7 @@ public final class ProduceRequests {
   }
 
   private static void refuse(
-      Pending pending, int i, Lookup.Served served, ByteBuffer batch, Outcome.Failed failed) {
+      Pending pending, int i, ProduceTarget.Open served, ByteBuffer batch, Outcome.Failed failed) {
     BatchInfo first = firstToComeAgain(batch, failed.error());
     if (first == null) {
       pending.finish(i, failed);
@@ -408,9 +422,11 @@ public final class ProduceRequests {
 
     private final Map<PartitionId, Integer> firstItems = new HashMap<>();
     private final RegistryView registry;
+    private final @Nullable String rack;
 
     Pending(Call<ProduceRequest> call) {
       this.call = call;
+      rack = ClientRack.of(call);
       registry =
           log.schemaValidation()
               .view(subject -> new SchemaRights(access, call.caller()).maySee(subject));
@@ -441,15 +457,33 @@ public final class ProduceRequests {
       return false;
     }
 
-    Lookup find(int i) {
+    ProduceTarget find(int i) {
       Item item = items.get(i);
-      return call.version() >= TOPIC_ID_SINCE
-          ? partitions.find(call, item.topicId(), item.index())
-          : partitions.find(call, item.topicName(), item.index());
+      Lookup lookup =
+          call.version() >= TOPIC_ID_SINCE
+              ? partitions.find(call, item.topicId(), item.index())
+              : partitions.find(call, item.topicName(), item.index());
+      return ProduceTarget.of(log, call, rack, lookup, state -> topic(state, item), item.index());
     }
 
-    boolean isSlow(int i, Lookup lookup) {
-      return lookup instanceof Lookup.Served served && isSlow(i, served.topic());
+    private @Nullable TopicRecord topic(MetadataState state, Item item) {
+      return call.version() >= TOPIC_ID_SINCE
+          ? state.topic(Topology.topicId(item.topicId()))
+          : state.topic(item.topicName());
+    }
+
+    /// The writer counts what is relayed.
+    void countByRack(ProduceTarget.Open target, int sizeBytes) {
+      if (rack != null && !rack.isEmpty() && target.log() instanceof PartitionLog served) {
+        NodeRecord self = log.metadata().node(log.nodeId());
+        if (self != null && self.rack() != null) {
+          served.countByRack(RackTraffic.PRODUCE, self.isOutsideRack(rack), sizeBytes);
+        }
+      }
+    }
+
+    boolean isSlow(int i, ProduceTarget target) {
+      return target instanceof ProduceTarget.Open served && isSlow(i, served.topic());
     }
 
     boolean isSlow(int i, TopicRecord topic) {
@@ -604,16 +638,19 @@ public final class ProduceRequests {
               .setErrorMessage(failed.message())
               .setRecordErrors(failed.recordErrors());
           if (failed.hint() != null) {
-            hint(response, data, failed.hint());
+            hint(items.get(i), response, data, failed.hint());
           }
         }
-        case Outcome.Answered answered -> fill(response, data, answered);
+        case Outcome.Answered answered -> fill(items.get(i), response, data, answered);
       }
       return response;
     }
 
     private void fill(
-        PartitionProduceResponse response, ProduceResponseData data, Outcome.Answered answered) {
+        Item item,
+        PartitionProduceResponse response,
+        ProduceResponseData data,
+        Outcome.Answered answered) {
       switch (answered.result()) {
         case AppendResult.Acked acked ->
             response
@@ -636,17 +673,26 @@ public final class ProduceRequests {
           }
           response.setErrorCode(error.code()).setErrorMessage(refused.message());
           if (error == Errors.NOT_LEADER_OR_FOLLOWER) {
-            hint(response, data, partitions.notLeader(log.metadata(), answered.partition()));
+            hint(item, response, data, partitions.notLeader(log.metadata(), answered.partition()));
           }
         }
       }
     }
 
     private void hint(
-        PartitionProduceResponse response, ProduceResponseData data, Lookup.NotServed not) {
+        Item item,
+        PartitionProduceResponse response,
+        ProduceResponseData data,
+        Lookup.NotServed not) {
       NodeRecord leader = not.leader();
       if (leader == null || call.version() < LEADER_HINT_SINCE) {
         return;
+      }
+      MetadataState state = log.metadata();
+      TopicRecord topic = topic(state, item);
+      PartitionRecord partition = topic == null ? null : topic.partition(item.index());
+      if (topic != null && partition != null) {
+        leader = nearbyLeaders.of(call, state, topic, partition, leader);
       }
       response.setCurrentLeader(
           new LeaderIdAndEpoch()

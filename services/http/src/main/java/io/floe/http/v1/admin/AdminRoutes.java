@@ -14,6 +14,7 @@ public final class AdminRoutes {
   public static List<Route> all(int defaultReplicationFactor) {
     return Stream.of(
             ClusterRoutes.all(),
+            TrafficRoutes.all(),
             NodeRoutes.all(),
             new TopicRoutes(defaultReplicationFactor).all(),
             TopicConfigRoutes.all(),

@@ -66,6 +66,10 @@ public final class ClusterProducer {
     final SimulatedHost node;
     final long nodeLife;
     final long number;
+
+    /// Whether the producer names its rack, so that the node relays for it.
+    boolean isTagged;
+
     boolean isBroken;
     boolean arrivesLate;
     boolean isGone;
@@ -183,7 +187,10 @@ public final class ClusterProducer {
   private void reconnect() {
     connection.isBroken = true;
     connection.arrivesLate = world.strikes(2);
-    connection = new Connection(leader(), connection.number + 1);
+    boolean isTagged = nodes.getFirst().transit != null && world.below(2) == 0;
+    SimulatedHost node = isTagged ? nodes.get(world.below(nodes.size())) : leader();
+    connection = new Connection(node, connection.number + 1);
+    connection.isTagged = isTagged;
   }
 
   /// Whom some node takes for the writer.
@@ -230,16 +237,17 @@ public final class ClusterProducer {
       }
       world.count(ClusterFault.REQUEST_LATE);
     }
+    SimulatedHost.Request request =
+        new SimulatedHost.Request(
+            batch.content,
+            batch.batch,
+            used.number,
+            new AppendRole.Plain(),
+            answer -> answered(used, batch, answer));
     node.inThisLife(
-            () ->
-                node.writing.append(
-                    partition,
-                    new SimulatedHost.Request(
-                        batch.content,
-                        batch.batch,
-                        used.number,
-                        new AppendRole.Plain(),
-                        answer -> answered(used, batch, answer))))
+            used.isTagged
+                ? () -> node.writing.relay(partition, request, nodes)
+                : () -> node.writing.append(partition, request))
         .run();
   }
 

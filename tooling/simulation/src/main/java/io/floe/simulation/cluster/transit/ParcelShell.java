@@ -86,6 +86,11 @@ public final class ParcelShell<R> {
     }
   }
 
+  /// Notes how another node's parcels have carried a request.
+  public void relayed(R request, Passage passage) {
+    passages.put(request, passage);
+  }
+
   public Passage passageOf(R request) {
     return passages.getOrDefault(request, new Passage(Route.SMALL, null));
   }

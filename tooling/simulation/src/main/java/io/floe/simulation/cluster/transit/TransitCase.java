@@ -15,7 +15,10 @@ public enum TransitCase {
   BLOCK_LOADED,
   BLOCK_LOST,
   STUBS_DROPPED_BY_A_FENCE,
-  STORE_AVOIDED;
+  STORE_AVOIDED,
+  RELAYED,
+  RELAYED_AGAIN_WITH_BODIES,
+  RELAY_GAVE_UP;
 
   static TransitCase of(Route route) {
     return switch (route) {

@@ -26,7 +26,9 @@ import io.floe.simulation.cluster.host.ClusterNetwork.Payload;
 import io.floe.simulation.cluster.host.MetadataLog;
 import io.floe.simulation.cluster.host.SimulatedHost;
 import io.floe.simulation.cluster.transit.ParcelShell;
+import io.floe.simulation.cluster.transit.RelayShell;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -63,6 +65,12 @@ public final class HostWriters {
   /// Partitions to write as soon as the producer table at the end of a segment is here.
   private final Map<SegmentId, PartitionId> awaitedTables = new TreeMap<>();
 
+  private final Map<SimulatedHost, RelayShell> relays = new HashMap<>();
+
+  /// The requests in parcels that are to be relayed, with the nodes of the cluster.
+  private final IdentityHashMap<SimulatedHost.Request, List<SimulatedHost>> relayed =
+      new IdentityHashMap<>();
+
   HostRolls rolls;
   private @Nullable ParcelShell<SimulatedHost.Request> parcels;
 
@@ -82,6 +90,8 @@ public final class HostWriters {
     begun.clear();
     awaitedTables.clear();
     parcels = null;
+    relays.clear();
+    relayed.clear();
     rolls = new HostRolls(host);
   }
 
@@ -345,6 +355,18 @@ public final class HostWriters {
     }
   }
 
+  /// Takes a batch of a producer that names its rack, in a run with transit.
+  public void relay(PartitionId pid, SimulatedHost.Request request, List<SimulatedHost> nodes) {
+    relayed.put(request, nodes);
+    append(pid, request);
+  }
+
+  public void appendRelayed(
+      PartitionId pid, SimulatedHost.Request request, ParcelShell.Passage passage) {
+    parcels().relayed(request, passage);
+    appendNow(pid, request);
+  }
+
   /// Of this process, in a run with transit.
   public ParcelShell<SimulatedHost.Request> parcels() {
     if (parcels == null) {
@@ -368,7 +390,21 @@ public final class HostWriters {
 
     @Override
     public void append(PartitionId partition, SimulatedHost.Request request) {
-      appendNow(partition, request);
+      List<SimulatedHost> nodes = relayed.remove(request);
+      PartitionRecord record = host.metadata().partition(partition);
+      SegmentRecord last = record == null ? null : record.last();
+      if (nodes == null
+          || last == null
+          || !(last.state() instanceof SegmentState.Open)
+          || last.writer().node().equals(host.nodeId())) {
+        appendNow(partition, request);
+        return;
+      }
+      relays
+          .computeIfAbsent(
+              nodes.get(last.writer().node().value() - 1),
+              writer -> new RelayShell(host, writer, Objects.requireNonNull(host.transit)))
+          .add(partition, request, parcels().passageOf(request), last.epoch());
     }
   }
 
