@@ -91,6 +91,12 @@ tiering:
   # A Secret whose entry "credentials" has the format of ~/.aws/credentials. Empty: the keys in
   # extraEnv, or else the role of the service account, or else the role of the machine.
   credentialsSecret: ""
+  # For topics with floe.transit=store, which also need rackLabel: floe.tiering.transit.linger,
+  # put-timeout and buffer-bytes. Empty: the node's default.
+  transit:
+    linger: ""
+    putTimeout: ""
+    bufferBytes: ""
 
 # A Job that runs `floe cluster restore` on the volume of pod 0. It needs replicas=0 and tiering.url.
 restore:

@@ -95,6 +95,11 @@ floe.conf: |
   floe.tiering.s3.credentials = aws-default
   {{- end }}
   {{- end }}
+  {{- range $name, $value := (.Values.tiering).transit }}
+  {{- if $value }}
+  floe.tiering.transit.{{ kebabcase $name }} = {{ quote $value }}
+  {{- end }}
+  {{- end }}
   {{- if (.Values.tables).url }}
   floe.tables.url = {{ quote .Values.tables.url }}
   floe.tables.threads = {{ .Values.tables.threads | default 1 | int }}

@@ -9,6 +9,10 @@
 // And it shows its progress during a failover, as progress.go describes:
 //
 //	consume progress producer|consumer ADDRESS TOPIC PARTITIONS
+//
+// And it produces, as numbers.go describes:
+//
+//	consume numbers ADDRESS TOPIC PARTITIONS CLIENT_ID
 package main
 
 import (
@@ -39,6 +43,10 @@ func main() {
 	}
 	if os.Args[1] == "progress" {
 		showProgress(os.Args[2], os.Args[3], os.Args[4], must(strconv.Atoi(os.Args[5])))
+		return
+	}
+	if os.Args[1] == "numbers" {
+		produceNumbers(os.Args[2], os.Args[3], must(strconv.Atoi(os.Args[4])), os.Args[5])
 		return
 	}
 	libraries := map[string]func(request){"franz-go": franzGo, "sarama": ibmSarama, "kafka-go": kafkaGo}

@@ -217,9 +217,13 @@ final class HelmChartMultiJvmTest {
     // `floe config check` would contact the store, so the test reads the file.
     HelmChart chart =
         HelmChart.render(
-            "tiering: {url: 's3://logs/floe', region: eu-west-1, credentialsSecret: keys}");
+            "tiering: {url: 's3://logs/floe', region: eu-west-1, credentialsSecret: keys,"
+                + " transit: {linger: 100ms, putTimeout: 2s, bufferBytes: 256MiB}}");
     assertThat(chart.get("ConfigMap/floe").at("/data/floe.conf").asText().lines())
         .contains(
+            "floe.tiering.transit.linger = \"100ms\"",
+            "floe.tiering.transit.put-timeout = \"2s\"",
+            "floe.tiering.transit.buffer-bytes = \"256MiB\"",
             "floe.tiering.url = \"s3://logs/floe\"",
             "floe.tiering.s3.region = \"eu-west-1\"",
             "floe.tiering.s3.credentials-file = \"/etc/floe-s3/credentials\"");

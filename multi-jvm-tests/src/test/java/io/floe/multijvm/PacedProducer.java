@@ -39,12 +39,19 @@ final class PacedProducer implements AutoCloseable {
   private final byte[] value;
 
   /// The settings of some clients, which take turns.
-  record Clients(int count, int recordBytes, Map<String, Object> settings) {}
+  record Clients(int count, int recordBytes, Map<String, Object> settings) {
+    Clients inRack(String rack) {
+      Map<String, Object> tagged = new HashMap<>(settings);
+      tagged.put("client.id", "paced,floe.rack=" + rack);
+      return new Clients(count, recordBytes, tagged);
+    }
+  }
 
   PacedProducer(TestCluster cluster, String topic, Clients clients) {
     Map<String, Object> settings = new HashMap<>(cluster.endpoint().settings());
     settings.putAll(clients.settings());
     while (producers.size() < clients.count()) {
+      settings.computeIfPresent("client.id", (_, id) -> producers.size() + "-" + id);
       producers.add(
           new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer()));
     }

@@ -30,6 +30,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Measures replication through the object store on three nodes in three racks. It is no test, and
 /// runs only when it is named: see `docs/evidence/transit.md`.
@@ -39,6 +41,7 @@ final class TransitMeasurement {
   private static final int SECONDS = 20;
   private static final int STORE_DELAY_MILLIS = 100;
   private static final int HTTP_PORT = 9_600;
+  private static final String CLIENTS_RACK = "rack-1";
 
   /// Each record is a batch of 16 KiB and is sent at once, so the latency is the cluster's alone.
   private static final PacedProducer.Clients UNBUFFERED =
@@ -104,16 +107,23 @@ final class TransitMeasurement {
     create("direct", PARTITIONS, "direct", rolling);
     create("store", PARTITIONS, "store", rolling);
     step("warm-up", "store", UNBUFFERED);
+    step("warm-up, tagged", "store", UNBUFFERED.inRack(CLIENTS_RACK));
     for (int round = 1; round <= 2; round++) {
       step("16 KiB batches", "direct", UNBUFFERED);
       step("16 KiB batches", "store", UNBUFFERED);
+      step("16 KiB batches, tagged", "store", UNBUFFERED.inRack(CLIENTS_RACK));
       step("recommended producer", "store", RECOMMENDED);
+      step("recommended producer, tagged", "store", RECOMMENDED.inRack(CLIENTS_RACK));
     }
     create("single", 1, "store", Map.of());
     for (String topic : List.of("single", "store")) {
       try (PacedProducer producer = new PacedProducer(cluster, topic, DEFAULTS)) {
         result("default producer, %s: %.2f MiB/s", topic, producer.highestRate(10));
       }
+    }
+    try (PacedProducer producer =
+        new PacedProducer(cluster, "store", DEFAULTS.inRack(CLIENTS_RACK))) {
+      result("default producer, store, tagged: %.2f MiB/s", producer.highestRate(10));
     }
     Map<String, String> tiered = new HashMap<>(rolling);
     tiered.put("remote.storage.enable", "true");
@@ -123,6 +133,10 @@ final class TransitMeasurement {
     for (String transit : List.of("store", "store", "direct")) {
       step("16 KiB batches and a restore point", "tiered-" + transit, UNBUFFERED);
     }
+    step(
+        "16 KiB batches and a restore point, tagged",
+        "tiered-store",
+        UNBUFFERED.inRack(CLIENTS_RACK));
   }
 
   /// The clients are in the rack of node 1.
@@ -162,15 +176,18 @@ final class TransitMeasurement {
     }
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
-  void hangingStoreAndFailover() throws Exception {
+  void hangingStoreAndFailover(boolean isTagged) throws Exception {
     start(ClusterOptions.of(3).withService(Service.OBJECT_STORE));
     FaultProxy proxy = cluster.bucket().proxy();
     proxy.delayEach(STORE_DELAY_MILLIS);
     create("direct", 6, "direct", Map.of());
     create("store", PARTITIONS, "store", Map.of());
-    try (PacedProducer store = new PacedProducer(cluster, "store", RECOMMENDED);
+    result("the producer is tagged: %s", isTagged);
+    PacedProducer.Clients clients = isTagged ? RECOMMENDED.inRack(CLIENTS_RACK) : RECOMMENDED;
+    try (PacedProducer store = new PacedProducer(cluster, "store", clients);
         PacedProducer direct = new PacedProducer(cluster, "direct", DEFAULTS);
         ScheduledExecutorService threads = Executors.newScheduledThreadPool(2)) {
       for (String phase : List.of("warm-up", "the store works", "the store hangs")) {
@@ -265,7 +282,7 @@ final class TransitMeasurement {
 
     private void read(String topic) {
       Map<String, Object> settings = new HashMap<>(cluster.endpoint().settings());
-      settings.put("client.rack", "rack-1");
+      settings.put("client.rack", CLIENTS_RACK);
       try (var consumer =
           new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
         consumer.assign(

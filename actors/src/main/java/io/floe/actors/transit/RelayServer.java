@@ -69,8 +69,9 @@ final class RelayServer {
     }
 
     /// A poll that another has replaced has failed at the relay, and would lose them.
+    @SuppressWarnings("ReferenceEquality")
     synchronized List<RelayCore.Result<AppendResult>> endPoll(CompletableFuture<Boolean> ended) {
-      return ended.equals(poll) ? inbox.takeResults() : List.of();
+      return ended == poll ? inbox.takeResults() : List.of();
     }
   }
 

@@ -105,9 +105,11 @@ public final class Relays {
     MetadataState state = transit.metadata();
     TopicRecord topic = state.topic(id.topic());
     PartitionRecord partition = state.partition(id);
-    boolean usesStore = topic != null && topic.hasStoreTransit() && partition != null;
-    parcels.send(
-        id, usesStore ? transit.recipients(id, partition) : List.of(), batch, onTaken, forward);
+    List<NodeId> recipients =
+        topic != null && topic.hasStoreTransit() && partition != null
+            ? transit.recipients(id, partition)
+            : List.of();
+    parcels.send(id, recipients, batch, onTaken, forward);
   }
 
   private final class Forward implements Parcels.Destination {

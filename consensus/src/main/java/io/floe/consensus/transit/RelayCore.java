@@ -121,6 +121,8 @@ public final class RelayCore<T, R> {
     this.effects = effects;
   }
 
+  /// Sends a batch after all earlier ones.
+  ///
   /// @param connection the client's
   /// @param epoch the partition's. A listener refuses batches between two epochs without the
   ///   relay's knowledge

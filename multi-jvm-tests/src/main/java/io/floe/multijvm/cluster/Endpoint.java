@@ -3,6 +3,7 @@ package io.floe.multijvm.cluster;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param addresses `host:port`, separated by commas
 /// @param security null if the cluster is open
-public record Endpoint(String addresses, @Nullable ClusterSecurity security) {
+/// @param racks those that producers name in their ids
+public record Endpoint(String addresses, @Nullable ClusterSecurity security, List<String> racks) {
+  public Endpoint(String addresses, @Nullable ClusterSecurity security) {
+    this(addresses, security, List.of());
+  }
+
+  /// The client id of a producer. Some name no rack.
+  public String producerId(String name) {
+    int index = Math.floorMod(name.hashCode(), racks.size() + 1);
+    return index == racks.size() ? name : name + ",floe.rack=" + racks.get(index);
+  }
+
   /// The connection settings of a Kafka client, to which the caller adds its own.
   public Map<String, Object> settings() {
     Map<String, Object> settings = new HashMap<>();

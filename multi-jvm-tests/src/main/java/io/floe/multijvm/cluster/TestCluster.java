@@ -54,6 +54,8 @@ public final class TestCluster implements AutoCloseable {
   /// The id of the only node of [#source()], and so its place in the network.
   public static final int SOURCE_NODE = 50;
 
+  private volatile List<String> producerRacks = List.of();
+
   private final Network network;
   private final Path directory;
   private final ClusterOptions options;
@@ -156,7 +158,12 @@ public final class TestCluster implements AutoCloseable {
 
   /// All nodes that run, for the Kafka clients of a workload.
   public Endpoint endpoint() {
-    return new Endpoint(addresses(this::kafka), security);
+    return new Endpoint(addresses(this::kafka), security, producerRacks);
+  }
+
+  /// Lets the producers of later [#endpoint()]s name these racks.
+  public void tagProducers(List<String> racks) {
+    producerRacks = List.copyOf(racks);
   }
 
   /// A new native client of a workload.

@@ -28,7 +28,8 @@ public final class EverythingWorkload implements Workload {
   private static final Duration START_LIMIT = Duration.ofMinutes(2);
 
   /// The lightest parts start first. The untiered ones keep sealed segments on the disks, for bit
-  /// flips to hit.
+  /// flips to hit. Only the large records make parcels worth uploading, and the batches of the
+  /// other topics in those parcels go with them.
   private final List<Workload> parts =
       List.of(
           new SchemaWorkload(800),
@@ -37,7 +38,8 @@ public final class EverythingWorkload implements Workload {
           TableWorkload.appending(
               TieredWorkload.onS3(new TransitWorkload(new TransactionWorkload(1_000), false))),
           TableWorkload.upserting(
-              TieredWorkload.onS3(new TransitWorkload(new CompactionWorkload(1_500), false))));
+              TieredWorkload.onS3(new TransitWorkload(new CompactionWorkload(1_500), false))),
+          new TransitWorkload(new LogWorkload(4_000, LogWorkload.Shape.LARGE), true));
 
   @Override
   public String name() {

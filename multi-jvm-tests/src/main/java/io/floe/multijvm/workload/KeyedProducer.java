@@ -42,7 +42,7 @@ public final class KeyedProducer implements AutoCloseable {
     this.name = name;
     this.history = history;
     Map<String, Object> settings = bootstrap.settingsForFaults();
-    settings.put(ProducerConfig.CLIENT_ID_CONFIG, name);
+    settings.put(ProducerConfig.CLIENT_ID_CONFIG, bootstrap.producerId(name));
     settings.put(ProducerConfig.LINGER_MS_CONFIG, 2);
     settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, PATIENCE_MILLIS);
     settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, PATIENCE_MILLIS);

@@ -71,7 +71,7 @@ final class LogProducer {
     this.pauseMillis = pauseMillis;
     random = new Random(seed);
     Map<String, Object> settings = bootstrap.settingsForFaults();
-    settings.put(ProducerConfig.CLIENT_ID_CONFIG, process);
+    settings.put(ProducerConfig.CLIENT_ID_CONFIG, bootstrap.producerId(process));
     settings.put(ProducerConfig.ACKS_CONFIG, "all");
     settings.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true);
     settings.put(ProducerConfig.LINGER_MS_CONFIG, 0);

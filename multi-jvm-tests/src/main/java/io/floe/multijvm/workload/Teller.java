@@ -291,6 +291,7 @@ final class Teller {
 
   private KafkaProducer<String, String> newProducer() {
     Map<String, Object> settings = bootstrap.settingsForFaults();
+    settings.put(ProducerConfig.CLIENT_ID_CONFIG, bootstrap.producerId(name + "-" + abandoned));
     settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, name + "-" + abandoned);
     settings.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, (int) TIMEOUT.toMillis());
     settings.put(ProducerConfig.LINGER_MS_CONFIG, 0);

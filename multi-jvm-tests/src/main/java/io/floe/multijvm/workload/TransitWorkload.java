@@ -24,7 +24,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.config.ConfigResource;
 
 /// Another workload whose topics replicate through the object store, with a setting that flips
-/// every few seconds. The nodes need a store.
+/// every few seconds. Most producers name a rack. The nodes need a store.
 ///
 /// @param needsUploads whether the clients send enough for parcels to be uploaded, so that a run
 ///   without bytes through the store is a finding
@@ -56,6 +56,7 @@ public record TransitWorkload(Workload clients, boolean needsUploads) implements
   public Running start(TestCluster cluster, History history, long seed)
       throws IOException, InterruptedException {
     Set<String> others = TieredWorkload.topics(TieredWorkload.metadata(cluster));
+    cluster.tagProducers(cluster.ids().stream().map(id -> TransactionWorkload.RACK + id).toList());
     Running running = clients.start(cluster, history, seed);
     Set<String> topics = TieredWorkload.topics(TieredWorkload.metadata(cluster));
     topics.removeAll(others);

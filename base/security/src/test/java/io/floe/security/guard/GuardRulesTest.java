@@ -74,7 +74,6 @@ import io.floe.security.ReportedValues;
 import io.floe.security.SecuredNode;
 import io.floe.security.audit.AuditLog;
 import io.floe.security.settings.ListenerSecurity;
-import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -156,11 +155,11 @@ class GuardRulesTest {
           "TieringAdmin", "isConfigured",
           "Log",
               "nodeId metadata onMetadataChange awaitMetadata isLive leader nativeAddress refusals"
-                  + " schemaValidation clock isServing isSilent isCutOff",
+                  + " schemaValidation clock isServing isSilent isCutOff relay rackBytes",
           "PartitionLog",
               "id epoch logStartOffset highWatermark logEndOffset confirmLeadership holders"
                   + " readableBytes awaitBeyond endOf keptEnd countInvalid countDelivered"
-                  + " lastStableOffset exactLastStableOffset awaitStableBeyond",
+                  + " lastStableOffset exactLastStableOffset awaitStableBeyond countByRack",
           "Transactions", "local config verifier provideOffsets",
           "Groups", "admin shareGroups",
           "ShareSession", "lockMillis close",
@@ -459,6 +458,16 @@ class GuardRulesTest {
                   "PartitionLog.append",
                   a -> appended(result -> a.partition.append(BATCH, null, 1, () -> {}, result)))
               .needs(WRITE, TOPIC),
+          new Rule(
+                  "PartitionLog.append",
+                  a ->
+                      appended(
+                          result ->
+                              a.node
+                                  .log()
+                                  .relay(a.me, PARTITION)
+                                  .append(BATCH, null, 1, () -> {}, result)))
+              .needs(WRITE, TOPIC),
           new Rule("PartitionLog.refused", GuardRulesTest::refused).needs(WRITE, TOPIC),
           new Rule("PartitionLog.read", a -> a.partition.read(0, 1)).needs(READ, TOPIC),
           new Rule("PartitionLog.read", a -> a.partition.read(0, 1, Isolation.READ_COMMITTED))
@@ -756,12 +765,15 @@ class GuardRulesTest {
                     GuardedMirrors.class,
                     GuardedLog.class,
                     GuardedPartition.class,
+                    GuardedAppends.Relay.class,
                     GuardedGroups.class,
                     GuardedGroupAdmin.class,
                     GuardedShareGroups.class,
                     GuardedTransactions.class)
                 .flatMap(guard -> Stream.of(guard.getMethods()))
-                .filter(Method::isDefault))
+                .filter(
+                    method ->
+                        method.isDefault() && method.getDeclaringClass() != GuardedAppends.class))
         .isEmpty();
   }
 

@@ -115,6 +115,7 @@ final class RecordingNode implements LogService, AutoCloseable {
     results.put("Log.nodeId", NODE);
     results.put("Log.refusals", LimitRefusals.LOG_ONLY);
     results.put("Log.partition", partition);
+    results.put("Log.relay", partition);
     results.put("Log.replica", new PartitionReplica(partition, 7));
     results.put("Admin.security", recording(SecurityAdmin.class));
     results.put("Admin.compaction", recording(CompactionAdmin.class));

@@ -1,207 +1,45 @@
 package io.floe.http.metrics;
 
-import static io.floe.api.metrics.Metric.CROSS_RACK_SENT_BYTES_TOTAL;
 import static io.floe.api.metrics.Metric.TOPIC_OUT_BYTES_TOTAL;
-import static io.floe.api.metrics.Metric.TRANSIT_BYTES_TOTAL;
 import static io.floe.api.metrics.Metric.TRANSIT_STORE_IN_USE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
-import io.floe.api.admin.ConfigUpdate;
-import io.floe.api.admin.TopicChange;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.PartitionLog;
 import io.floe.http.testing.ClassOrder;
 import io.floe.http.testing.Eventually;
 import io.floe.http.testing.Scrape;
-import io.floe.http.testing.TestCluster;
 import io.floe.model.NodeId;
 import io.floe.model.ObjectKey;
 import io.floe.model.TopicId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
-import io.floe.testsupport.Waits;
-import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.io.TempDir;
 
-/// Three nodes in three racks that replicate through a directory. A busy machine can make any
-/// request late, so a test writes until enough bytes have taken the route that it is about.
+/// Replication through the object store, with producers that send to the leaders.
 @Order(ClassOrder.OWN_NODES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class StoreTransitTest {
-  private static final int PARTITIONS = 3;
-  private static final int RECORD_BYTES = 10_000;
-  private static final int ROUND_RECORDS = 150;
-  private static final Map<String, String> STORE = Map.of("floe.transit", "store");
-
-  @TempDir static Path objects;
-  @TempDir static Path links;
-  private static TestCluster cluster;
-
-  private Traffic traffic;
-  private KafkaProducer<byte[], byte[]> producer;
-  private final List<Future<RecordMetadata>> sent = new ArrayList<>();
-
-  @BeforeAll
-  static void start() {
-    cluster =
-        TestCluster.start(
-            3,
-            (id, _) ->
-                ConfigFactory.parseString(
-                    """
-                    floe.node.rack = rack-%d
-                    floe.tiering { url = "file://%s", interval = 2 s, sweep-interval = 2 s }
-                    floe.tiering { points-kept = 2, transit.linger = 100 ms }
-                    """
-                        .formatted(id, mount(id, objects))));
-  }
-
-  /// Each node reaches the store through its own link, so that it can lose it alone.
-  private static Path mount(int node, Path target) throws IOException {
-    Path link = Files.createSymbolicLink(links.resolve("next-" + node), target);
-    return Files.move(link, links.resolve("store-" + node), StandardCopyOption.ATOMIC_MOVE);
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
-
-  @AfterEach
-  void closeProducer() {
-    if (producer != null) {
-      producer.close();
-    }
-  }
-
-  private void create(String topic, Map<String, String> configs, Map<String, Object> more) {
-    traffic = Traffic.create(cluster, topic, PARTITIONS, configs);
-    Map<String, Object> settings = new HashMap<>(more);
-    settings.put("bootstrap.servers", cluster.bootstrap());
-    settings.put("batch.size", 256 << 10);
-    producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
-  }
-
-  private static byte[] value(int number) {
-    byte[] value = new byte[RECORD_BYTES];
-    new Random(number).nextBytes(value);
-    return value;
-  }
-
-  private void sendRound() {
-    for (int i = 0; i < ROUND_RECORDS; i++) {
-      int number = sent.size();
-      sent.add(
-          producer.send(
-              new ProducerRecord<>(traffic.topic(), number % PARTITIONS, null, value(number))));
-    }
-  }
-
-  private void writeUntil(String label, String value, Runnable round) {
-    double before = transit(label, value);
-    Eventually.holds(
-        () -> {
-          round.run();
-          producer.flush();
-          assertThat(transit(label, value) - before)
-              .isGreaterThan(2.0 * ROUND_RECORDS * RECORD_BYTES);
-        });
-  }
-
-  private static double transit(String label, String value) {
-    return Scrape.of(cluster).sum(TRANSIT_BYTES_TOTAL, label, value);
-  }
-
-  private static double replicated() {
-    return Scrape.of(cluster).sum(CROSS_RACK_SENT_BYTES_TOTAL, "traffic", "replication");
-  }
-
-  /// Each record must be there once, in order, for a consumer in each rack.
-  private void checkEveryReplica() {
-    assertThat(sent).allSatisfy(each -> assertThat(each).succeedsWithin(Duration.ofMinutes(2)));
-    for (int rack = 1; rack <= 3; rack++) {
-      check(rack);
-    }
-  }
-
-  private void check(int rack) {
-    int[] read = new int[PARTITIONS];
-    try (var consumer =
-        traffic.consumer(
-            Map.of("client.rack", "rack-" + rack, "isolation.level", "read_committed"))) {
-      Waits.await()
-          .pollInSameThread()
-          .until(
-              () -> {
-                for (var record : consumer.poll(Duration.ofSeconds(1))) {
-                  int number = read[record.partition()]++ * PARTITIONS + record.partition();
-                  assertThat(Arrays.equals(record.value(), value(number)))
-                      .as("%d", number)
-                      .isTrue();
-                }
-                return Arrays.stream(read).sum() == sent.size();
-              });
-    }
-  }
-
-  private AdminResult alter(TopicId topic, String transit) {
-    var update = List.of(new ConfigUpdate("floe.transit", transit));
-    return cluster
-        .node(1)
-        .admin()
-        .alterTopic(
-            Caller.NODE, new TopicChange(topic, TopicChange.ANY_VERSION, update, null), false)
-        .toCompletableFuture()
-        .join();
-  }
-
-  private static List<Path> parcels() {
-    Path folder =
-        objects.resolve(cluster.node(1).log().metadata().clusterId() + "/" + TopicId.PARCELS);
-    List<Path> files = new ArrayList<>();
-    for (int node = 1; node <= 3; node++) {
-      File[] listed = folder.resolve(Integer.toString(node)).toFile().listFiles();
-      Stream.ofNullable(listed).flatMap(Arrays::stream).map(File::toPath).forEach(files::add);
-    }
-    return files;
-  }
-
+class StoreTransitTest extends ThreeRacks {
   /// First, because the repairs of other tests would count.
   @Test
   @Order(1)
@@ -260,21 +98,7 @@ class StoreTransitTest {
     create("transactions", STORE, Map.of("transactional.id", "transit"));
     producer.initTransactions();
 
-    writeUntil(
-        "route",
-        "store",
-        () -> {
-          int committed = sent.size();
-          producer.beginTransaction();
-          sendRound();
-          producer.flush();
-          producer.abortTransaction();
-          sent.subList(committed, sent.size()).clear();
-          producer.beginTransaction();
-          sendRound();
-          producer.commitTransaction();
-        });
-
+    writeUntil("route", "store", this::abortAndCommitRounds);
     checkEveryReplica();
     assertThat(alter(TopicId.TRANSACTION_STATE, "store")).asString().contains("internal");
   }

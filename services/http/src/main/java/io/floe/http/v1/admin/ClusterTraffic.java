@@ -8,9 +8,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param topics those with traffic; most crossed bytes first
 public record ClusterTraffic(List<Node> nodes, List<Topic> topics) {
+  /// A node that was asked.
+  ///
   /// @param since when its counts began; null if it has not answered
   public record Node(int id, @Nullable String rack, @Nullable Long since) {}
 
+  /// The sums of one topic.
+  ///
   /// @param transit the topic's `floe.transit`
   public record Topic(String name, String transit, RackBytes bytes) {}
 }

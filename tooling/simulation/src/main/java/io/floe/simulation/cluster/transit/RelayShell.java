@@ -203,7 +203,9 @@ public final class RelayShell implements RelayCore.Effects<RelayShell.Batch, Ans
     while (earlier != null && earlier.deliveredAs == 0) {
       earlier = earlier.previous;
     }
-    if (earlier != null && earlier != batch.previous && earlier.deliveredAs == batch.deliveredAs) {
+    if (earlier != null
+        && !earlier.equals(batch.previous)
+        && earlier.deliveredAs == batch.deliveredAs) {
       throw new BrokenInvariant("P5 LossRenumbers", "a batch was lost before " + sent.ticket());
     }
   }
@@ -225,7 +227,7 @@ public final class RelayShell implements RelayCore.Effects<RelayShell.Batch, Ans
               waitNanos,
               writer.inThisLife(
                   () -> {
-                    if (current.poll == reply) {
+                    if (reply.equals(current.poll)) {
                       current.endPoll();
                     }
                   }));

@@ -1,0 +1,267 @@
+package io.floe.http.metrics;
+
+import static io.floe.api.metrics.Metric.TRANSIT_STORE_IN_USE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.floe.api.Caller;
+import io.floe.api.admin.AdminResult;
+import io.floe.api.metrics.Metric;
+import io.floe.http.testing.ClassOrder;
+import io.floe.http.testing.Eventually;
+import io.floe.http.testing.Scrape;
+import io.floe.testsupport.Waits;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.function.IntFunction;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+
+/// Producers that name the first rack, so that node 1 relays for two of three partitions.
+@Order(ClassOrder.OWN_NODES)
+class RelayedProducersTest extends ThreeRacks {
+  private static final String TAGGED = "app,floe.rack=rack-1";
+
+  private void createTagged(String topic, Map<String, String> configs, Map<String, Object> more) {
+    Map<String, Object> settings = new HashMap<>(more);
+    settings.putIfAbsent("client.id", TAGGED);
+    create(topic, configs, settings);
+  }
+
+  private JsonNode bytes(String topic) {
+    return cluster
+        .client(2)
+        .get("/v1/cluster/traffic")
+        .json(200)
+        .get("topics")
+        .valueStream()
+        .filter(each -> each.get("name").asText().equals(topic))
+        .findAny()
+        .orElseThrow()
+        .get("bytes");
+  }
+
+  private List<Integer> leaders() {
+    return producer.partitionsFor(traffic.topic()).stream()
+        .map(each -> each.leader().id())
+        .toList();
+  }
+
+  /// Repeats a round until one has sent no batch across racks.
+  private void writeUntilNothingCrosses(Runnable round) {
+    round.run();
+    producer.flush();
+    Eventually.holds(
+        () -> {
+          JsonNode before = bytes(traffic.topic());
+          round.run();
+          producer.flush();
+          JsonNode after = bytes(traffic.topic());
+          assertThat(after.get("produce")).isEqualTo(before.get("produce"));
+          assertThat(after.get("throughStore").asLong() - before.get("throughStore").asLong())
+              .isGreaterThan(ROUND_RECORDS * RECORD_BYTES);
+        });
+  }
+
+  private static List<String> ignoredTags() {
+    return cluster
+        .node(1)
+        .admin()
+        .health(Caller.NODE)
+        .toCompletableFuture()
+        .join()
+        .findings()
+        .stream()
+        .filter(finding -> finding.kind().equals("CLIENT_RACK_IGNORED"))
+        .map(finding -> finding.what())
+        .toList();
+  }
+
+  @Test
+  void noBatchCrossesAndTheRelayDownloadsNothing() {
+    createTagged(
+        "relayed",
+        Map.of("floe.transit", "store", "message.timestamp.type", "LogAppendTime"),
+        Map.of("compression.type", "lz4"));
+    assertThat(leaders()).containsOnly(1);
+    writeUntilNothingCrosses(this::sendRound);
+    checkEveryReplica();
+
+    assertThat(bytes("relayed").get("producedWithoutRack").asLong()).isZero();
+    assertThat(bytes("relayed").get("fetchedWithoutRack").asLong()).isZero();
+    assertThat(sent.getLast())
+        .succeedsWithin(Duration.ZERO)
+        .matches(record -> record.offset() == sent.size() / PARTITIONS - 1);
+    Eventually.holds(
+        () -> {
+          double before = downloadsOfTheRelay();
+          writeUntilNothingCrosses(this::sendRound);
+          assertThat(downloadsOfTheRelay()).isEqualTo(before);
+        });
+  }
+
+  private static double downloadsOfTheRelay() {
+    return Scrape.of(cluster.client(1)).count(Metric.TRANSIT_GET_SECONDS);
+  }
+
+  @Test
+  void keepsTheOrderWithoutIdempotenceWhileTheSettingFlipsUnderStaleMetadata() {
+    createTagged(
+        "flips",
+        Map.of("floe.transit", "store", "segment.bytes", "1000000"),
+        Map.of("enable.idempotence", false, "max.in.flight.requests.per.connection", 50));
+    writeUntil(
+        "route",
+        "store",
+        () -> {
+          for (String transit : List.of("store", "direct")) {
+            sendRound();
+            assertThat(alter(traffic.id(), transit)).isEqualTo(AdminResult.DONE);
+          }
+        });
+    checkEveryReplica();
+    assertThat(leaders()).containsOnly(1);
+  }
+
+  @Test
+  void commitsAndAbortsTransactions() {
+    createTagged("transactions", STORE, Map.of("transactional.id", "relayed"));
+    producer.initTransactions();
+    writeUntilNothingCrosses(this::abortAndCommitRounds);
+    checkEveryReplica();
+  }
+
+  @Test
+  void sendsTheBodiesToAWriterThatLacksTheStore() throws IOException {
+    createTagged("outage", STORE, Map.of("retries", 0, "enable.idempotence", false));
+    writeUntilNothingCrosses(this::sendRound);
+    long crossed = bytes("outage").get("produce").asLong();
+    mount(2, links.resolve("missing"));
+    try {
+      writeUntil("cause", "resent", this::sendRound);
+    } finally {
+      mount(2, objects);
+    }
+    assertThat(bytes("outage").get("produce").asLong()).isGreaterThan(crossed);
+    checkEveryReplica();
+    Eventually.holds(() -> assertThat(Scrape.of(cluster).sum(TRANSIT_STORE_IN_USE)).isEqualTo(3));
+  }
+
+  @Test
+  void relaysTheLargestBatchAndRefusesALargerOne() {
+    int sizeBytes = 16 << 20;
+    createTagged(
+        "large",
+        Map.of("floe.transit", "store", "max.message.bytes", Integer.toString(sizeBytes)),
+        Map.of("max.request.size", 2 * sizeBytes, "buffer.memory", 4 * sizeBytes));
+    IntFunction<Future<RecordMetadata>> send =
+        size -> producer.send(new ProducerRecord<>("large", 1, null, new byte[size]));
+
+    assertThat(send.apply(sizeBytes))
+        .failsWithin(Duration.ofMinutes(1))
+        .withThrowableThat()
+        .withCauseInstanceOf(RecordTooLargeException.class);
+    assertThat(send.apply(sizeBytes - 100))
+        .succeedsWithin(Duration.ofMinutes(1))
+        .matches(record -> record.offset() == 0);
+  }
+
+  @Test
+  void anUnknownRackGetsTheTrueLeadersAndAFinding() {
+    createTagged("typo", STORE, Map.of("client.id", "app,floe.rack=rack1"));
+
+    assertThat(leaders()).containsExactlyInAnyOrder(1, 2, 3);
+    Eventually.holds(
+        () -> assertThat(ignoredTags()).anyMatch(what -> what.contains("no node has")));
+  }
+
+  @Test
+  void aTaggedConsumerFindsTheTrueLeaders() {
+    createTagged("consumed", STORE, Map.of());
+    sendRound();
+    producer.flush();
+    try (var consumer = traffic.consumer(Map.of("client.id", "both,floe.rack=rack-1"))) {
+      Traffic.read(consumer, ROUND_RECORDS);
+    }
+    Eventually.holds(
+        () -> assertThat(ignoredTags()).anyMatch(what -> what.contains("more than producing")));
+  }
+
+  @Test
+  void countsTheCrossingsOfADirectTopicByCause() {
+    createTagged("counted", Map.of(), Map.of());
+    assertThat(leaders()).containsExactlyInAnyOrder(1, 2, 3);
+    sendRound();
+    producer.flush();
+    try (var near = traffic.consumer(Map.of("client.rack", "elsewhere"));
+        var unknown = traffic.consumer(Map.of())) {
+      Traffic.read(near, ROUND_RECORDS);
+      Traffic.read(unknown, ROUND_RECORDS);
+    }
+
+    double round = ROUND_RECORDS * RECORD_BYTES;
+    Map<String, Double> times =
+        Map.of("replication", 2.0, "produce", 2 / 3.0, "fetch", 1.0, "fetchedWithoutRack", 1.0);
+    Eventually.holds(
+        () ->
+            times.forEach(
+                (cause, expected) ->
+                    assertThat(bytes("counted").get(cause).asLong() / round)
+                        .as(cause)
+                        .isBetween(expected, 1.5 * expected)));
+    assertThat(bytes("counted").get("throughStore").asLong()).isZero();
+  }
+
+  @Test
+  void aQueueDeliversTheRecordsOfSuchATopic() {
+    createTagged("queue", STORE, Map.of());
+    Map<String, Object> settings =
+        Map.of("bootstrap.servers", cluster.bootstrap(), "group.id", "workers");
+    try (Admin admin = Admin.create(settings);
+        var worker =
+            new KafkaShareConsumer<>(
+                settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+      AlterConfigOp earliest =
+          new AlterConfigOp(
+              new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
+      assertThat(
+              admin
+                  .incrementalAlterConfigs(
+                      Map.of(
+                          new ConfigResource(ConfigResource.Type.GROUP, "workers"),
+                          List.of(earliest)))
+                  .all())
+          .succeedsWithin(Duration.ofMinutes(1));
+      writeUntilNothingCrosses(this::sendRound);
+      worker.subscribe(List.of("queue"));
+      Set<Long> numbers = new HashSet<>();
+      Waits.await()
+          .pollInSameThread()
+          .until(
+              () -> {
+                for (var record : worker.poll(Duration.ofSeconds(1))) {
+                  long number = record.offset() * PARTITIONS + record.partition();
+                  assertThat(Arrays.equals(record.value(), value((int) number))).isTrue();
+                  numbers.add(number);
+                }
+                return numbers.size() == sent.size();
+              });
+    }
+  }
+}
