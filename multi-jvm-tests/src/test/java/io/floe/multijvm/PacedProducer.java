@@ -40,10 +40,14 @@ final class PacedProducer implements AutoCloseable {
 
   /// The settings of some clients, which take turns.
   record Clients(int count, int recordBytes, Map<String, Object> settings) {
+    Clients with(String key, Object value) {
+      Map<String, Object> more = new HashMap<>(settings);
+      more.put(key, value);
+      return new Clients(count, recordBytes, more);
+    }
+
     Clients inRack(String rack) {
-      Map<String, Object> tagged = new HashMap<>(settings);
-      tagged.put("client.id", "paced,floe.rack=" + rack);
-      return new Clients(count, recordBytes, tagged);
+      return with("client.id", "paced,floe.rack=" + rack);
     }
   }
 

@@ -63,6 +63,14 @@ final class TransitMeasurement {
   private static final PacedProducer.Clients DEFAULTS =
       new PacedProducer.Clients(1, 1_000, Map.of());
 
+  /// A tagged producer has one connection instead of three, and a node reads at most 32 requests of
+  /// each ahead. These have as much in flight as the untagged ones.
+  private static final PacedProducer.Clients TAGGED_UNBUFFERED =
+      new PacedProducer.Clients(24, 16_000, UNBUFFERED.settings()).inRack(CLIENTS_RACK);
+
+  private static final PacedProducer.Clients TAGGED_RECOMMENDED =
+      RECOMMENDED.with("max.request.size", 4 << 20).inRack(CLIENTS_RACK);
+
   @RegisterExtension final ClusterFixture fixture = new ClusterFixture();
   private TestCluster cluster;
   private Ethernet links;
@@ -107,13 +115,13 @@ final class TransitMeasurement {
     create("direct", PARTITIONS, "direct", rolling);
     create("store", PARTITIONS, "store", rolling);
     step("warm-up", "store", UNBUFFERED);
-    step("warm-up, tagged", "store", UNBUFFERED.inRack(CLIENTS_RACK));
+    step("warm-up, tagged", "store", TAGGED_UNBUFFERED);
     for (int round = 1; round <= 2; round++) {
       step("16 KiB batches", "direct", UNBUFFERED);
       step("16 KiB batches", "store", UNBUFFERED);
-      step("16 KiB batches, tagged", "store", UNBUFFERED.inRack(CLIENTS_RACK));
+      step("16 KiB batches, tagged", "store", TAGGED_UNBUFFERED);
       step("recommended producer", "store", RECOMMENDED);
-      step("recommended producer, tagged", "store", RECOMMENDED.inRack(CLIENTS_RACK));
+      step("recommended producer, tagged", "store", TAGGED_RECOMMENDED);
     }
     create("single", 1, "store", Map.of());
     for (String topic : List.of("single", "store")) {
@@ -133,10 +141,7 @@ final class TransitMeasurement {
     for (String transit : List.of("store", "store", "direct")) {
       step("16 KiB batches and a restore point", "tiered-" + transit, UNBUFFERED);
     }
-    step(
-        "16 KiB batches and a restore point, tagged",
-        "tiered-store",
-        UNBUFFERED.inRack(CLIENTS_RACK));
+    step("16 KiB batches and a restore point, tagged", "tiered-store", TAGGED_UNBUFFERED);
   }
 
   /// The clients are in the rack of node 1.
@@ -186,7 +191,7 @@ final class TransitMeasurement {
     create("direct", 6, "direct", Map.of());
     create("store", PARTITIONS, "store", Map.of());
     result("the producer is tagged: %s", isTagged);
-    PacedProducer.Clients clients = isTagged ? RECOMMENDED.inRack(CLIENTS_RACK) : RECOMMENDED;
+    PacedProducer.Clients clients = isTagged ? TAGGED_RECOMMENDED : RECOMMENDED;
     try (PacedProducer store = new PacedProducer(cluster, "store", clients);
         PacedProducer direct = new PacedProducer(cluster, "direct", DEFAULTS);
         ScheduledExecutorService threads = Executors.newScheduledThreadPool(2)) {

@@ -10,8 +10,13 @@ import io.floe.api.metrics.Metric;
 import io.floe.http.testing.ClassOrder;
 import io.floe.http.testing.Eventually;
 import io.floe.http.testing.Scrape;
+import io.floe.model.NodeId;
 import io.floe.testsupport.Waits;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -21,15 +26,29 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
@@ -167,12 +186,13 @@ class RelayedProducersTest extends ThreeRacks {
   void relaysTheLargestBatchAndRefusesALargerOne() {
     int sizeBytes = 16 << 20;
     createTagged(
-        "large",
-        Map.of("floe.transit", "store", "max.message.bytes", Integer.toString(sizeBytes)),
-        Map.of("max.request.size", 2 * sizeBytes, "buffer.memory", 4 * sizeBytes));
+        "large", STORE, Map.of("max.request.size", 2 * sizeBytes, "buffer.memory", 4 * sizeBytes));
     IntFunction<Future<RecordMetadata>> send =
         size -> producer.send(new ProducerRecord<>("large", 1, null, new byte[size]));
 
+    assertThat(send.apply(sizeBytes - 100)).failsWithin(Duration.ofMinutes(1));
+    assertThat(alter(traffic.id(), "max.message.bytes", Integer.toString(sizeBytes)))
+        .isEqualTo(AdminResult.DONE);
     assertThat(send.apply(sizeBytes))
         .failsWithin(Duration.ofMinutes(1))
         .withThrowableThat()
@@ -226,6 +246,84 @@ class RelayedProducersTest extends ThreeRacks {
                         .as(cause)
                         .isBetween(expected, 1.5 * expected)));
     assertThat(bytes("counted").get("throughStore").asLong()).isZero();
+  }
+
+  /// Sends one batch of an idempotent producer to the partition that node 2 leads.
+  private ProduceResponseData produce(int node, int sequence) throws IOException {
+    int index = IntStream.range(0, PARTITIONS).filter(i -> traffic.leader(i) == 2).sum();
+    var part =
+        new ProduceRequestData.PartitionProduceData()
+            .setIndex(index)
+            .setRecords(
+                MemoryRecords.withIdempotentRecords(
+                    Compression.NONE, 7, (short) 0, sequence, new SimpleRecord(new byte[200_000])));
+    ProduceRequestData data = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(60_000);
+    data.topicData()
+        .add(
+            new ProduceRequestData.TopicProduceData()
+                .setName(traffic.topic())
+                .setPartitionData(List.of(part)));
+    RequestHeader header = new RequestHeader(ApiKeys.PRODUCE, (short) 12, TAGGED, 1);
+    byte[] request =
+        Utils.toArray(new ProduceRequest(data, header.apiVersion()).serializeWithHeader(header));
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(node))) {
+      socket.getOutputStream().write(ByteBuffer.allocate(4).putInt(request.length).array());
+      socket.getOutputStream().write(request);
+      DataInputStream in = new DataInputStream(socket.getInputStream());
+      return (ProduceResponseData)
+          AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(in.readInt())), header)
+              .data();
+    }
+  }
+
+  private static int port(int node) {
+    return cluster.node(1).log().metadata().node(new NodeId(node)).kafkaPort();
+  }
+
+  private static ProduceResponseData.PartitionProduceResponse only(ProduceResponseData response) {
+    return response.responses().iterator().next().partitionResponses().getFirst();
+  }
+
+  @Test
+  void aNodeInAnotherRackNamesTheRelayAndItsAddress() throws IOException {
+    createTagged("hinted", STORE, Map.of());
+    ProduceResponseData response = produce(3, 0);
+
+    assertThat(only(response).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+    assertThat(only(response).currentLeader().leaderId()).isEqualTo(1);
+    assertThat(response.nodeEndpoints().find(1).port()).isEqualTo(port(1));
+  }
+
+  @Test
+  void aDuplicateIsRecognizedOnEitherRouteAfterASwitch() throws IOException {
+    createTagged("repeated", STORE, Map.of());
+    for (int sequence = 0; sequence < 4; sequence++) {
+      assertThat(only(produce(1 + sequence % 2, sequence)).baseOffset()).isEqualTo(sequence);
+    }
+    assertThat(alter(traffic.id(), "direct")).isEqualTo(AdminResult.DONE);
+
+    for (int sequence = 0; sequence < 4; sequence++) {
+      assertThat(only(produce(2 - sequence % 2, sequence)).baseOffset()).isEqualTo(sequence);
+    }
+    assertThat(only(produce(1, 9)).errorCode())
+        .isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER.code());
+  }
+
+  @Test
+  void aTaggedAdminClientDeletesRecords() {
+    createTagged("trimmed", STORE, Map.of());
+    sendRound();
+    producer.flush();
+    try (Admin admin =
+        Admin.create(
+            Map.of(
+                "bootstrap.servers", cluster.bootstrap(), "client.id", "tool,floe.rack=rack-1"))) {
+      Map<TopicPartition, RecordsToDelete> all = new HashMap<>();
+      for (int index = 0; index < PARTITIONS; index++) {
+        all.put(new TopicPartition("trimmed", index), RecordsToDelete.beforeOffset(10));
+      }
+      assertThat(admin.deleteRecords(all).all()).succeedsWithin(Duration.ofMinutes(1));
+    }
   }
 
   @Test

@@ -11,11 +11,13 @@ import io.floe.api.log.PartitionLog;
 import io.floe.http.testing.ClassOrder;
 import io.floe.http.testing.Eventually;
 import io.floe.http.testing.Scrape;
+import io.floe.http.testing.TestCluster;
 import io.floe.model.NodeId;
 import io.floe.model.ObjectKey;
 import io.floe.model.TopicId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
+import io.floe.testsupport.Waits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -27,10 +29,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -175,6 +179,33 @@ class StoreTransitTest extends ThreeRacks {
     producer.close();
 
     checkEveryReplica();
+  }
+
+  @Test
+  void aMirrorWritesThroughTheStore() {
+    try (TestCluster source = TestCluster.startAlone("floe.groups.partitions = 1")) {
+      source
+          .client(1)
+          .send("POST", "/v1/topics", "{\"name\": \"mirrored\", \"partitions\": 3}")
+          .json(201);
+      producer =
+          new KafkaProducer<>(
+              Map.of("bootstrap.servers", source.bootstrap(), "batch.size", 256 << 10),
+              new ByteArraySerializer(),
+              new ByteArraySerializer());
+      String definition = "{\"name\": \"copy\", \"source\": \"%s\", \"topics\": \"mirrored\"}";
+      cluster
+          .client(1)
+          .send("POST", "/v1/mirrors", definition.formatted(source.bootstrap()))
+          .json(201);
+      Waits.await().until(() -> cluster.node(1).log().metadata().topic("mirrored") != null);
+      TopicId copy = cluster.node(1).log().metadata().topic("mirrored").id();
+      assertThat(alter(copy, "store")).isEqualTo(AdminResult.DONE);
+      traffic = new Traffic(cluster, "mirrored", copy, PARTITIONS);
+
+      writeUntil("route", "store", this::sendRound);
+      checkEveryReplica();
+    }
   }
 
   /// Appends past the listeners, to the first partition.

@@ -169,7 +169,11 @@ abstract class ThreeRacks {
   }
 
   AdminResult alter(TopicId topic, String transit) {
-    var update = List.of(new ConfigUpdate("floe.transit", transit));
+    return alter(topic, "floe.transit", transit);
+  }
+
+  AdminResult alter(TopicId topic, String key, String value) {
+    var update = List.of(new ConfigUpdate(key, value));
     return cluster
         .node(1)
         .admin()
