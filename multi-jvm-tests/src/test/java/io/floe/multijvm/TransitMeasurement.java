@@ -1,5 +1,6 @@
 package io.floe.multijvm;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.adminclient.ClusterConnection;
@@ -184,7 +185,7 @@ final class TransitMeasurement {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
-  void hangingStoreAndFailover(boolean isTagged) throws Exception {
+  void hangingStore(boolean isTagged) throws Exception {
     start(ClusterOptions.of(3).withService(Service.OBJECT_STORE));
     FaultProxy proxy = cluster.bucket().proxy();
     proxy.delayEach(STORE_DELAY_MILLIS);
@@ -208,14 +209,31 @@ final class TransitMeasurement {
       long began = System.nanoTime();
       awaitStore();
       result("the store is in use again after %.0f s", (System.nanoTime() - began) / 1e9);
-      Future<PacedProducer.Result> beside = threads.submit(() -> direct.run(RATE / 10, 10));
-      var _ = threads.schedule(this::killNode, 2, TimeUnit.SECONDS);
-      result("a node is killed: store %s; direct %s", store.run(RATE, 10), beside.get());
     }
   }
 
-  private boolean killNode() throws InterruptedException {
-    cluster.kill(2);
+  /// The same load on each kind of topic. The relay of a tagged producer is node 1.
+  @ParameterizedTest
+  @CsvSource({"direct, false, 2", "store, false, 2", "store, true, 2", "store, true, 1"})
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void failover(String transit, boolean isTagged, int killed) throws Exception {
+    start(ClusterOptions.of(3).withService(Service.OBJECT_STORE));
+    cluster.bucket().proxy().delayEach(STORE_DELAY_MILLIS);
+    create(transit, PARTITIONS, transit, Map.of());
+    try (PacedProducer producer =
+            new PacedProducer(cluster, transit, isTagged ? TAGGED_RECOMMENDED : RECOMMENDED);
+        ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor()) {
+      var _ = producer.run(RATE / 4, 25);
+      PacedProducer.Result before = producer.run(RATE / 4, 5);
+      var _ = thread.schedule(() -> killNode(killed), 2, TimeUnit.SECONDS);
+      result(
+          "%s, tagged: %s; before: %s; node %d is killed: %s",
+          transit, isTagged, before, killed, producer.run(RATE / 4, 8));
+    }
+  }
+
+  private boolean killNode(int node) throws InterruptedException {
+    cluster.kill(node);
     return true;
   }
 
