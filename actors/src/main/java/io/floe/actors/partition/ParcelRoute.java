@@ -31,7 +31,7 @@ record ParcelRoute(Transit transit, PartitionDirectory directory, PartitionState
     Objects.requireNonNull(transit.parcels())
         .send(
             state.id(),
-            state.hasStoreTransit() ? transit.recipients(state.id(), state.record()) : List.of(),
+            state.hasStoreTransit() ? transit.recipients(state.record()) : List.of(),
             batch,
             () -> ListenerCallback.run(onTaken),
             new Parcels.Destination() {

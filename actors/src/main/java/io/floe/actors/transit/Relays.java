@@ -107,7 +107,7 @@ public final class Relays {
     PartitionRecord partition = state.partition(id);
     List<NodeId> recipients =
         topic != null && topic.hasStoreTransit() && partition != null
-            ? transit.recipients(id, partition)
+            ? transit.recipients(partition)
             : List.of();
     parcels.send(id, recipients, batch, onTaken, forward);
   }

@@ -24,10 +24,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +48,7 @@ public final class Transit implements FindingSource, MetricSource {
   private final NodeId self;
   private final TransitMetrics metrics = new TransitMetrics();
   private final RecentRoutes recent = new RecentRoutes();
-  private final Map<PartitionId, Long> movedNanos = new ConcurrentHashMap<>();
+  private volatile long directUntilNanos = System.nanoTime();
   private volatile MetadataState metadata;
   private volatile @Nullable WithStore running;
 
@@ -90,9 +88,7 @@ public final class Transit implements FindingSource, MetricSource {
             UPKEEP,
             () -> {
               loader.expire();
-              long now = System.nanoTime();
-              recent.sample(metrics.totals(), now);
-              movedNanos.values().removeIf(moved -> now - moved >= DIRECT_AFTER_MOVE_NANOS);
+              recent.sample(metrics.totals(), System.nanoTime());
             });
     jobs.onClose(parcels::stop);
     jobs.onClose(store::close);
@@ -143,20 +139,21 @@ public final class Transit implements FindingSource, MetricSource {
     TopicRecord topic = metadata.topic(id.topic());
     PartitionRecord old = before.partition(id);
     PartitionRecord now = metadata.partition(id);
-    if (running != null && topic != null && topic.hasStoreTransit() && old != null && now != null) {
-      if (!now.last().writer().equals(old.last().writer())
-          || !now.last().replicas().containsAll(old.last().replicas())) {
-        movedNanos.put(id, System.nanoTime());
-      }
+    if (topic != null
+        && topic.hasStoreTransit()
+        && old != null
+        && now != null
+        && !now.last().writer().equals(old.last().writer())) {
+      directUntilNanos = System.nanoTime() + DIRECT_AFTER_MOVE_NANOS;
     }
   }
 
   /// The nodes that should get a batch of a `store` topic through the store, in order: its replicas
-  /// in other racks. There are none just after a partition has lost its leader or a relay, because
-  /// producers then repeat their batches one at a time, and each would wait for a parcel.
-  public List<NodeId> recipients(PartitionId id, PartitionRecord partition) {
-    Long moved = movedNanos.get(id);
-    if (moved != null && System.nanoTime() - moved < DIRECT_AFTER_MOVE_NANOS) {
+  /// in other racks. There are none just after any such partition has changed its leader. Producers
+  /// then repeat its batches one at a time, and each response would wait for the parcel of the
+  /// request's other partitions.
+  public List<NodeId> recipients(PartitionRecord partition) {
+    if (System.nanoTime() - directUntilNanos < 0) {
       return List.of();
     }
     List<NodeId> nodes = new ArrayList<>(partition.last().replicas().size());
