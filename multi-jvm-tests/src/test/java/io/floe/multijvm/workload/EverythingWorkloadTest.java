@@ -29,7 +29,12 @@ final class EverythingWorkloadTest {
         .filteredOn(finding -> finding.rule().equals("not exercised"))
         .extracting(Finding::key)
         .containsExactly(
-            "schemas", "mirror", "queues", "s3-transit-transactions", "s3-transit-compaction");
+            "schemas",
+            "mirror",
+            "queues",
+            "s3-transit-transactions",
+            "s3-transit-compaction",
+            "transit-large");
   }
 
   @Test
