@@ -13,6 +13,7 @@ final class Rights {
   private static final String TABLE =
       """
       GET    cluster | none
+      GET    cluster/traffic | DESCRIBE CLUSTER
       GET    health | DESCRIBE CLUSTER
       GET    statistics | none
       GET    features | DESCRIBE CLUSTER
