@@ -193,11 +193,10 @@ class StoreTransitTest extends ThreeRacks {
               Map.of("bootstrap.servers", source.bootstrap(), "batch.size", 256 << 10),
               new ByteArraySerializer(),
               new ByteArraySerializer());
-      String definition = "{\"name\": \"copy\", \"source\": \"%s\", \"topics\": \"mirrored\"}";
-      cluster
-          .client(1)
-          .send("POST", "/v1/mirrors", definition.formatted(source.bootstrap()))
-          .json(201);
+      String definition =
+          "{\"name\": \"copy\", \"source\": \"%s\", \"topics\": \"mirrored\"}"
+              .formatted(source.bootstrap());
+      cluster.client(1).send("POST", "/v1/mirrors", definition).json(201);
       Waits.await().until(() -> cluster.node(1).log().metadata().topic("mirrored") != null);
       TopicId copy = cluster.node(1).log().metadata().topic("mirrored").id();
       assertThat(alter(copy, "store")).isEqualTo(AdminResult.DONE);
