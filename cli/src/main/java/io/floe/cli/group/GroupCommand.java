@@ -17,6 +17,7 @@ import io.floe.cli.output.Terminal;
 import io.floe.cli.output.TextTable;
 import io.floe.http.v1.groups.GroupJson;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -187,8 +188,7 @@ public final class GroupCommand implements Runnable {
           StandardOutput out = StandardOutput.open()) {
         GroupJson.Settings settings = routes.settings();
         if (isJson) {
-          out.write(io.floe.http.rest.Json.write(settings));
-          out.write('\n');
+          out.line(new String(io.floe.http.rest.Json.write(settings), StandardCharsets.UTF_8));
           return;
         }
         TextTable table = new TextTable("config", "value", "source");

@@ -5,6 +5,7 @@ import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
 import io.floe.http.rest.Json;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -87,8 +88,7 @@ public final class RouteOptions {
   public void print(JsonNode response, Supplier<List<String>> text) {
     try (StandardOutput out = StandardOutput.open()) {
       if (isJson) {
-        out.write(Json.write(response));
-        out.write('\n');
+        out.line(new String(Json.write(response), StandardCharsets.UTF_8));
       } else {
         text.get().forEach(out::line);
       }

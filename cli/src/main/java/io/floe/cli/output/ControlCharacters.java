@@ -30,7 +30,7 @@ public final class ControlCharacters {
 
   /// C0 and C1 controls, the line and paragraph separators, and the bidirectional overrides and
   /// isolates, which reorder the rest of a line.
-  private static boolean isControl(int c) {
+  static boolean isControl(int c) {
     return Character.isISOControl(c)
         || (c >= 0x2028 && c <= 0x202e)
         || (c >= 0x2066 && c <= 0x2069);
