@@ -39,6 +39,19 @@ public record TextEncoding(Charset charset, boolean hasByteOrderMark) {
     return new TextEncoding(StandardCharsets.UTF_8, false);
   }
 
+  /// As [#decode], for a properties file. Java's own tools write those in ISO 8859-1, which is
+  /// taken for a text that is not Unicode and does not claim to be.
+  public static String decodeProperties(byte[] bytes) throws CharacterCodingException {
+    try {
+      return decode(bytes);
+    } catch (CharacterCodingException e) {
+      if (detect(bytes).equals(new TextEncoding(StandardCharsets.UTF_8, false))) {
+        return new String(bytes, StandardCharsets.ISO_8859_1);
+      }
+      throw e;
+    }
+  }
+
   /// A whole text in the encoding that [#detect] finds, without its byte order mark.
   public static String decode(byte[] bytes) throws CharacterCodingException {
     String text = detect(bytes).charset().newDecoder().decode(ByteBuffer.wrap(bytes)).toString();

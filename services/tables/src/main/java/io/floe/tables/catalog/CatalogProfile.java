@@ -2,9 +2,11 @@ package io.floe.tables.catalog;
 
 import static java.util.Objects.requireNonNull;
 
+import io.floe.model.TextEncoding;
 import io.floe.tables.host.TableFailures;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -41,11 +43,13 @@ record CatalogProfile(String name, Map<String, String> values) {
     Path file = directory.resolve(name + ".properties");
     Properties read = new Properties();
     try {
-      read.load(new StringReader(Files.readString(file).replaceFirst("^\\x{FEFF}", "")));
+      read.load(new StringReader(TextEncoding.decodeProperties(Files.readAllBytes(file))));
     } catch (NoSuchFileException _) {
       throw TableFailures.unavailable("there is no catalog profile " + file);
+    } catch (CharacterCodingException _) {
+      throw TableFailures.unavailable(file + " is not valid text; save it as UTF-8");
     } catch (IOException | IllegalArgumentException e) {
-      throw TableFailures.unavailable("cannot read " + file + " as UTF-8 properties: " + e);
+      throw TableFailures.unavailable("cannot read " + file + " as properties: " + e);
     }
     Map<String, String> values = new TreeMap<>();
     for (String key : read.stringPropertyNames()) {
