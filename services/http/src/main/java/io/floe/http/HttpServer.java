@@ -70,6 +70,10 @@ public final class HttpServer implements AutoCloseable {
           throw new ListenException(
               "--http HOST:PORT", "cannot listen for HTTP on " + wanted + ": " + e.getMessage(), e);
         }
+        LOG.atInfo()
+            .addKeyValue("address", wanted)
+            .addKeyValue("cause", e.getMessage())
+            .log("the console and the HTTP API move to a free port; set --http to choose one");
       }
     }
     return new HttpServer(endpoints, null, null, null);

@@ -144,7 +144,13 @@ class RelayedProducersTest extends ThreeRacks {
     createTagged(
         "flips",
         Map.of("floe.transit", "store", "segment.bytes", "1000000"),
-        Map.of("enable.idempotence", false, "max.in.flight.requests.per.connection", 50, "retries", 0));
+        Map.of(
+            "enable.idempotence",
+            false,
+            "max.in.flight.requests.per.connection",
+            50,
+            "retries",
+            0));
     writeUntil(
         "route",
         "store",

@@ -6,11 +6,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Finds a text in the key, value and headers of records, in linear time whatever they contain.
+/// Finds a text in the key, value and headers of records, in linear time whatever they contain. It
+/// also finds the text where JSON has escaped it.
 ///
 /// Source: Knuth, Morris and Pratt, "Fast pattern matching in strings", 1977.
 final class TextSearch {
   private final byte[] pattern;
+  private final UnescapedBytes unescaped = new UnescapedBytes();
 
   /// For each prefix of the pattern, the length of its longest proper suffix that is also a prefix.
   private final int[] borders;
@@ -44,8 +46,20 @@ final class TextSearch {
       return false;
     }
     int matched = 0;
+    boolean hasEscapes = false;
     for (int at = bytes.position(); at < bytes.limit() && matched < pattern.length; at++) {
-      matched = extend(matched, bytes.get(at));
+      byte next = bytes.get(at);
+      hasEscapes |= next == '\\';
+      matched = extend(matched, next);
+    }
+    return matched == pattern.length || (hasEscapes && isInUnescaped(bytes));
+  }
+
+  private boolean isInUnescaped(ByteBuffer bytes) {
+    unescaped.reset(bytes);
+    int matched = 0;
+    while (unescaped.hasNext() && matched < pattern.length) {
+      matched = extend(matched, unescaped.next());
     }
     return matched == pattern.length;
   }

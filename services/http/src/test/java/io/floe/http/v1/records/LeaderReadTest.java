@@ -231,6 +231,15 @@ class LeaderReadTest {
   }
 
   @Test
+  void findsTextThatJsonHasEscaped() {
+    String json = "M\\u00FCller \\u0026 a\\/b \\u20ac\\ud83d\\ude00 \\\"q\\\" \\\\u0041 \\x \\u12";
+    for (String text : List.of("Müller & a/b €😀 \"q\"", "\\u0041 \\x \\u12", "M\\u00FC")) {
+      assertThat(new TextSearch(text).isIn(UTF_8.encode(json))).as(text).isTrue();
+    }
+    assertThat(new TextSearch("A").isIn(UTF_8.encode(json))).isFalse();
+  }
+
+  @Test
   void searchesAsStringContainsDoes() {
     List<String> words =
         IntStream.range(2, 256).mapToObj(n -> Integer.toBinaryString(n).substring(1)).toList();
