@@ -38,7 +38,7 @@ final class DiskFullMultiJvmTest {
         Commands.Result refused =
             Commands.floe(large, "produce", "t", "--timeout", "5", "-b", nodes.bootstrap());
         assertThat(refused.exitCode()).isEqualTo(1);
-        assertThat(refused.err()).startsWith("floe: 1 records failed");
+        assertThat(refused.err()).startsWith("floe: 1 record failed");
         assertThat(node.isAlive()).isTrue();
         assertThat(node.logTail().toLowerCase(Locale.ROOT)).contains("space");
         Commands.Result doctor = Commands.floe("", "doctor", "-b", nodes.bootstrap());

@@ -11,6 +11,7 @@ import io.floe.schemas.Decoded;
 import io.floe.schemas.RecordDecoder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes the keys or values that `floe consume` prints, and says why one is printed raw.
@@ -45,7 +46,9 @@ final class DecodedFields implements AutoCloseable {
   private @Nullable Decoded decode(
       String part, String header, byte @Nullable [] bytes, RemoteRecord record) {
     Decoded decoded =
-        bytes == null || decoder == null ? null : decoder.decode(bytes, lastHeader(record, header));
+        bytes == null || decoder == null
+            ? null
+            : decoder.decode(bytes, lastHeader(record.headers(), header));
     if (decoded != null && decoded.json() == null && ++rawCount <= WARNINGS_MAX) {
       terminal.warn(
           "the %s at offset %d of partition %d is printed raw: %s"
@@ -54,8 +57,8 @@ final class DecodedFields implements AutoCloseable {
     return decoded;
   }
 
-  private static byte @Nullable [] lastHeader(RemoteRecord record, String name) {
-    for (RemoteHeader header : record.headers().reversed()) {
+  static byte @Nullable [] lastHeader(List<RemoteHeader> headers, String name) {
+    for (RemoteHeader header : headers.reversed()) {
       if (header.name().equals(name)) {
         return header.value();
       }

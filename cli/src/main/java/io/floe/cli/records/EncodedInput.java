@@ -54,8 +54,18 @@ final class EncodedInput implements ProduceInput {
     try {
       return encoder == null || json == null ? json : encoder.encode(JsonText.utf8(json));
     } catch (InvalidValue e) {
-      throw new InvalidValue("the " + part + " does not fit its schema: " + e.reason());
+      throw new InvalidValue(
+          "the "
+              + part
+              + " does not fit its schema: "
+              + e.reason()
+              + (isCutOff(json) ? "; write each record on one line, as jq -c does" : ""));
     }
+  }
+
+  /// The first line of indented JSON.
+  private static boolean isCutOff(byte @Nullable [] json) {
+    return json != null && json.length == 1 && (json[0] == '{' || json[0] == '[');
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,14 +21,20 @@ final class JsonInput implements ProduceInput {
 
   private final LineReader lines;
   private final @Nullable IntConsumer requirePartition;
-  private JsonRecord record = new JsonRecord(-1, -1, null, null, List.of());
+  private final BiFunction<JsonRecord, Long, JsonRecord> review;
+  private JsonRecord record = new JsonRecord(-1, -1, null, null, List.of(), null, null);
   private int lineBytes;
   private int partitionChecked = -1;
   private @Nullable String problem;
 
   /// @param requirePartition null to ignore the partitions in the input; otherwise it throws
   ///   [RemoteException] for one that the topic lacks
-  JsonInput(InputStream in, @Nullable IntConsumer requirePartition) {
+  /// @param review gets each record with its line number, and returns the one to send
+  JsonInput(
+      InputStream in,
+      @Nullable IntConsumer requirePartition,
+      BiFunction<JsonRecord, Long, JsonRecord> review) {
+    this.review = review;
     this.lines = new LineReader(new TextInput(in), LINE_BYTES_MAX);
     this.requirePartition = requirePartition;
   }
@@ -39,7 +46,7 @@ final class JsonInput implements ProduceInput {
         String text = new String(line, StandardCharsets.UTF_8);
         if (!text.isBlank()) {
           lineBytes = line.length;
-          record = JsonRecord.parse(text);
+          record = review.apply(JsonRecord.parse(text), lines.lineNumber());
           checkPartition();
           return true;
         }

@@ -1,6 +1,7 @@
 package io.floe.cli.records;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
@@ -9,6 +10,7 @@ import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.floe.adminclient.RemoteHeader;
 import io.floe.model.Spelling;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -53,17 +55,42 @@ final class JsonRecord {
   final byte @Nullable [] value;
   final List<RemoteHeader> headers;
 
+  /// The JSON in the `data` of `decodedKey` and `decodedValue`; null if the line has none.
+  final @Nullable String decodedKey;
+
+  final @Nullable String decodedValue;
+
   JsonRecord(
       int partition,
       long timestamp,
       byte @Nullable [] key,
       byte @Nullable [] value,
-      List<RemoteHeader> headers) {
+      List<RemoteHeader> headers,
+      @Nullable String decodedKey,
+      @Nullable String decodedValue) {
+    this.decodedKey = decodedKey;
+    this.decodedValue = decodedValue;
     this.partition = partition;
     this.timestamp = timestamp;
     this.key = key;
     this.value = value;
     this.headers = headers;
+  }
+
+  /// The record with the JSON of its decoded key or value in their place, for a schema to encode.
+  JsonRecord withDecoded(boolean isKeyWanted, boolean isValueWanted) {
+    return new JsonRecord(
+        partition,
+        timestamp,
+        isKeyWanted && key != null && decodedKey != null
+            ? decodedKey.getBytes(StandardCharsets.UTF_8)
+            : key,
+        isValueWanted && value != null && decodedValue != null
+            ? decodedValue.getBytes(StandardCharsets.UTF_8)
+            : value,
+        headers,
+        isKeyWanted ? null : decodedKey,
+        isValueWanted ? null : decodedValue);
   }
 
   /// Errors: `IllegalArgumentException` that says what is wrong.
@@ -95,6 +122,8 @@ final class JsonRecord {
     byte[] key = null;
     byte[] value = null;
     List<RemoteHeader> headers = List.of();
+    String decodedKey = null;
+    String decodedValue = null;
     Set<String> seen = new HashSet<>();
     for (String field; (field = nextField(json, FIELDS, seen)) != null; ) {
       switch (field) {
@@ -105,13 +134,41 @@ final class JsonRecord {
             timestamp = number(json, field, Long.MAX_VALUE, "milliseconds since 1970");
         case "partition" ->
             partition = (int) number(json, field, Integer.MAX_VALUE, "a partition's number");
-        default -> json.skipChildren(); // Where the record was read, and how it was decoded.
+        case "decodedKey" -> decodedKey = data(json);
+        case "decodedValue" -> decodedValue = data(json);
+        default -> json.skipChildren(); // Where the record was read.
       }
     }
     if (!seen.contains("value")) {
       throw invalid("the field \"value\" is missing; for a tombstone write \"value\":null");
     }
-    return new JsonRecord(partition, timestamp, key, value, headers);
+    return new JsonRecord(partition, timestamp, key, value, headers, decodedKey, decodedValue);
+  }
+
+  /// Keeps the digits of numbers, which a double would round.
+  private static @Nullable String data(JsonParser json) throws IOException {
+    if (!json.hasToken(JsonToken.START_OBJECT)) {
+      json.skipChildren();
+      return null;
+    }
+    String data = null;
+    for (String field; (field = json.nextFieldName()) != null; json.skipChildren()) {
+      json.nextToken();
+      if (field.equals("data")) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = FACTORY.createGenerator(text)) {
+          do {
+            if (json.currentToken().isNumeric()) {
+              out.writeNumber(json.getText());
+            } else {
+              out.copyCurrentEvent(json);
+            }
+          } while (!out.getOutputContext().inRoot() && json.nextToken() != null);
+        }
+        data = text.toString();
+      }
+    }
+    return data;
   }
 
   private static List<RemoteHeader> headers(JsonParser json) throws IOException {

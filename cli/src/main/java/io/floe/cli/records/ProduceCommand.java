@@ -2,7 +2,6 @@ package io.floe.cli.records;
 
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ProduceOptions;
-import io.floe.adminclient.RemoteException;
 import io.floe.adminclient.RemoteHeader;
 import io.floe.adminclient.RemoteProducer;
 import io.floe.cli.options.BootstrapOption;
@@ -14,6 +13,7 @@ import io.floe.cli.output.NormalEnd;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
 import io.floe.cli.schema.EncodingOptions;
+import io.floe.cli.schema.RemoteDecoder;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -27,9 +27,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -148,7 +145,7 @@ public final class ProduceCommand implements Runnable {
             .withAcks(whom)
             .withCompression(compression)
             .withTimeout(Duration.ofSeconds(timeoutSeconds));
-    Outcome outcome = new Outcome();
+    ProduceOutcome outcome = new ProduceOutcome();
     long beganNanos = System.nanoTime();
     try (NormalEnd end = NormalEnd.install();
         ClusterConnection log = node.connect()) {
@@ -159,9 +156,10 @@ public final class ProduceCommand implements Runnable {
       }
       // Unlike System.in, a channel that is closed ends the wait for input.
       FileChannel input = new FileInputStream(FileDescriptor.in).getChannel();
-      try (RemoteProducer producer = log.producer(options)) {
+      try (ImportWarnings warnings = warnings(log, terminal);
+          RemoteProducer producer = log.producer(options)) {
         end.stopBy(() -> close(input));
-        send(producer, records(input, log, terminal), recordHeaders, outcome, terminal);
+        send(producer, records(input, log, warnings, terminal), recordHeaders, outcome, terminal);
         producer.flush();
       }
       terminal.clearProgress();
@@ -182,18 +180,31 @@ public final class ProduceCommand implements Runnable {
     }
   }
 
-  private ProduceInput records(FileChannel input, ClusterConnection log, Terminal terminal) {
-    ProduceInput lines = lines(input, log, terminal);
+  private ImportWarnings warnings(ClusterConnection log, Terminal terminal) {
+    return new ImportWarnings(
+        terminal, () -> log.topics().retentionOfTimestamps(topic), () -> new RemoteDecoder(node));
+  }
+
+  private ProduceInput records(
+      FileChannel input, ClusterConnection log, ImportWarnings warnings, Terminal terminal) {
+    ProduceInput lines = lines(input, log, warnings, terminal);
     return encoding.isGiven() ? new EncodedInput(lines, encoding.load(node)) : lines;
   }
 
-  private ProduceInput lines(FileChannel input, ClusterConnection log, Terminal terminal) {
+  private ProduceInput lines(
+      FileChannel input, ClusterConnection log, ImportWarnings warnings, Terminal terminal) {
     InputStream in = Channels.newInputStream(input);
     if (!isFromJson) {
       return new InputRecords(in, isText || encoding.isGiven(), keySeparator, terminal);
     }
     return new JsonInput(
-        in, keepsPartitions ? number -> log.topics().requirePartition(topic, number) : null);
+        in,
+        keepsPartitions ? number -> log.topics().requirePartition(topic, number) : null,
+        (record, line) -> {
+          JsonRecord chosen = record.withDecoded(encoding.encodesKeys(), encoding.encodesValues());
+          warnings.check(chosen, line);
+          return chosen;
+        });
   }
 
   private static void close(FileChannel input) {
@@ -208,10 +219,10 @@ public final class ProduceCommand implements Runnable {
       RemoteProducer producer,
       ProduceInput records,
       List<RemoteHeader> recordHeaders,
-      Outcome outcome,
+      ProduceOutcome outcome,
       Terminal terminal) {
     try {
-      while (outcome.firstFailure.get() == null && records.next()) {
+      while (outcome.failure() == null && records.next()) {
         outcome.read++;
         outcome.bytes += records.lineBytes();
         long line = records.lineNumber();
@@ -229,10 +240,12 @@ public final class ProduceCommand implements Runnable {
         if (terminal.isTerminal() && (outcome.read & 0xff) == 0) {
           terminal.progress(
               String.format(
-                  Locale.ROOT, "%,d read, %,d acknowledged", outcome.read, outcome.acked.get()));
+                  Locale.ROOT, "%,d read, %,d acknowledged", outcome.read, outcome.acked()));
         }
       }
       outcome.inputProblem = records.problem();
+    } catch (CommandFailure e) {
+      outcome.inputProblem = e.getMessage();
     } catch (ClosedChannelException e) {
       outcome.isInterrupted = true;
     } catch (IOException e) {
@@ -244,9 +257,9 @@ public final class ProduceCommand implements Runnable {
     return first.isEmpty() ? second : Stream.concat(first.stream(), second.stream()).toList();
   }
 
-  private void report(Outcome outcome, Terminal terminal, long tookNanos) {
-    long acked = outcome.acked.get();
-    long failed = outcome.failed.get();
+  private void report(ProduceOutcome outcome, Terminal terminal, long tookNanos) {
+    long acked = outcome.acked();
+    long failed = outcome.failed();
     if (isJson) {
       try (StandardOutput out = StandardOutput.open()) {
         Json.line(
@@ -255,17 +268,22 @@ public final class ProduceCommand implements Runnable {
               json.writeStringField("topic", topic);
               json.writeNumberField("acknowledged", acked);
               json.writeNumberField("failed", failed);
+              if (failed > 0 || outcome.inputProblem != null || outcome.isInterrupted) {
+                json.writeNumberField("resumeLine", outcome.resumeLine());
+              }
               json.writeNumberField("bytes", outcome.bytes);
               json.writeNumberField("millis", tookNanos / 1_000_000);
             });
       }
     }
-    Failure failure = outcome.firstFailure.get();
+    ProduceOutcome.Failure failure = outcome.failure();
     if (outcome.isInterrupted) {
       // Said here, since the process may be gone before an exception is shown.
       terminal.say(
           String.format(Locale.ROOT, "floe: interrupted; %,d records %s", acked, acknowledged())
-              + (failure == null ? "" : ", " + failed + " failed: " + failure.describe()));
+              + (failure == null
+                  ? ""
+                  : ", " + failed + " failed: " + failure.describe() + outcome.advice()));
       return;
     }
     if (outcome.inputProblem != null) {
@@ -277,16 +295,21 @@ public final class ProduceCommand implements Runnable {
               acked,
               acked == 1 ? "record" : "records",
               acknowledged(),
-              failure == null ? "" : ", and " + failed + " failed: " + failure.describe()));
+              failure == null
+                  ? ""
+                  : ", and " + failed + " failed: " + failure.describe() + outcome.advice()));
     }
     if (failure != null) {
       throw new CommandFailure(
           String.format(
               Locale.ROOT,
-              "%,d records failed and %,d were acknowledged; the first failure: %s",
+              "%,d %s failed and %,d %s acknowledged; the first failure: %s%s",
               failed,
+              failed == 1 ? "record" : "records",
               acked,
-              failure.describe()),
+              acked == 1 ? "was" : "were",
+              failure.describe(),
+              outcome.advice()),
           failure.cause());
     }
     if (terminal.isTerminal() && !isJson) {
@@ -328,45 +351,5 @@ public final class ProduceCommand implements Runnable {
               header.substring(equals + 1).getBytes(StandardCharsets.UTF_8)));
     }
     return parsed;
-  }
-
-  private record Failure(long line, RemoteException cause) {
-    /// The valid records of a refused batch fail too, but without a reason.
-    boolean explains(Failure earlier) {
-      return RemoteProducer.isInvalidRecord(cause)
-          && !RemoteProducer.isInvalidRecord(earlier.cause);
-    }
-
-    String describe() {
-      return cause.getMessage() + " (line " + line + ")";
-    }
-  }
-
-  /// What became of the records. The reading thread owns the plain fields.
-  private static final class Outcome {
-    long read;
-    long bytes;
-    @Nullable String inputProblem;
-    boolean isInterrupted;
-    final AtomicLong acked = new AtomicLong();
-    final AtomicLong failed = new AtomicLong();
-    final AtomicReference<@Nullable Failure> firstFailure = new AtomicReference<>();
-
-    void add(long line, @Nullable Throwable failure) {
-      if (failure == null) {
-        acked.incrementAndGet();
-        return;
-      }
-      failed.incrementAndGet();
-      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-      firstFailure.accumulateAndGet(
-          new Failure(
-              line,
-              cause instanceof RemoteException remote
-                  ? remote
-                  : new RemoteException(
-                      String.valueOf(cause), RemoteException.Kind.FAILED, failure)),
-          (first, next) -> first == null || next.explains(first) ? next : first);
-    }
   }
 }

@@ -41,6 +41,14 @@ public final class EncodingOptions {
     return valueSchema != null || keySchema != null;
   }
 
+  public boolean encodesKeys() {
+    return keySchema != null;
+  }
+
+  public boolean encodesValues() {
+    return valueSchema != null;
+  }
+
   /// Refuses an option that would have no effect.
   public void check(boolean hasKeys) {
     if (keySchema != null && !hasKeys) {

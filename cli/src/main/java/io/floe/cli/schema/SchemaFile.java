@@ -1,6 +1,7 @@
 package io.floe.cli.schema;
 
 import io.floe.cli.output.CommandFailure;
+import io.floe.cli.output.Terminal;
 import io.floe.http.registry.SchemaJson;
 import io.floe.model.TextEncoding;
 import io.floe.model.schema.SchemaFormat;
@@ -62,12 +63,27 @@ final class SchemaFile {
   /// The file, before any connection is made.
   SchemaDefinition read() {
     references.forEach(SchemaFile::split);
-    return new SchemaDefinition(format(), text(), List.of());
+    SchemaFormat named = format();
+    String text = text();
+    SchemaDefinition wrapped = SchemaGuess.unwrap(text);
+    if (wrapped != null) {
+      if (format != null && format != wrapped.format()) {
+        Terminal.standardError()
+            .warn(file + ": holds a schema in " + wrapped.format() + ", so --format is ignored");
+      }
+      return wrapped;
+    }
+    String doubt = named == SchemaFormat.JSON ? SchemaGuess.doubtAsJsonSchema(text) : null;
+    if (doubt != null) {
+      Terminal.standardError().warn(file + ": " + doubt);
+    }
+    return new SchemaDefinition(named, text, List.of());
   }
 
   /// The body of a request.
   Map<String, Object> body(SchemaDefinition read, RegistryClient registry) {
-    List<SchemaReference> resolved = new ArrayList<>();
+    List<SchemaReference> resolved =
+        new ArrayList<>(references.isEmpty() ? read.references() : List.of());
     for (String reference : references) {
       Map.Entry<String, VersionName> parts = split(reference);
       int version = registry.get(parts.getValue().path()).path("version").asInt();

@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class JsonInputTest {
   private static JsonInput input(String text, Charset charset, @Nullable IntConsumer partitions) {
-    return new JsonInput(new ByteArrayInputStream(text.getBytes(charset)), partitions);
+    return new JsonInput(
+        new ByteArrayInputStream(text.getBytes(charset)), partitions, (record, _) -> record);
   }
 
   private static String printed(

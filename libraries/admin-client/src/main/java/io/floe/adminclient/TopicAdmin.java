@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -291,6 +292,22 @@ public final class TopicAdmin {
     if (partition < -1 || partition >= count) {
       throw RemoteFailures.noPartition(topic, partition, count - 1);
     }
+  }
+
+  /// The age in milliseconds at which the topic deletes a record by the timestamp that its producer
+  /// has set; empty if it does not.
+  public OptionalLong retentionOfTimestamps(String topic) {
+    Config configs = configs(topic);
+    ConfigEntry retention = configs.get(TopicConfig.RETENTION_MS_CONFIG);
+    ConfigEntry policy = configs.get(TopicConfig.CLEANUP_POLICY_CONFIG);
+    ConfigEntry type = configs.get(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG);
+    if (retention == null
+        || (policy != null && !policy.value().contains(TopicConfig.CLEANUP_POLICY_DELETE))
+        || (type != null && type.value().equals("LogAppendTime"))) {
+      return OptionalLong.empty();
+    }
+    long millis = Long.parseLong(retention.value());
+    return millis < 0 ? OptionalLong.empty() : OptionalLong.of(millis);
   }
 
   /// Fails if the user may not write to the topic. A producer without acknowledgements would not
