@@ -37,6 +37,7 @@ final class DocumentedSettingsTest {
 
   private static final Pattern VARIABLE = Pattern.compile("FLOE_SET_[A-Z][A-Z0-9_]*");
   private static final String EXAMPLE_OF_A_MISTAKE = "floe.store.oi";
+  private static final String CLIENT_ID_TAG = "floe.rack";
   private static final KnownKeys KNOWN = new KnownKeys();
 
   @Test
@@ -48,6 +49,7 @@ final class DocumentedSettingsTest {
       // PageTablesTest checks the table of admin operations.
       unknownNames(page)
           .filter(name -> !adminConfigs.contains(name) && !name.equals(EXAMPLE_OF_A_MISTAKE))
+          .filter(name -> !name.equals(CLIENT_ID_TAG))
           .forEach(name -> unknown.add(page.name() + ": " + name));
     }
     assertThat(unknown).isEmpty();

@@ -7,8 +7,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
-import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /// Passes producers' batches to one writer in another rack, and their results back.
@@ -31,7 +29,7 @@ import java.util.function.Predicate;
 /// @param <R> a writer's result
 public final class RelayCore<T, R> {
   /// Only a writer that restarts between two polls loses results without a failed poll.
-  private static final long RESULT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+  private static final long RESULT_NANOS_MAX = 30_000_000_000L;
 
   /// How a call with batches has ended.
   public enum Receipt {
@@ -240,6 +238,9 @@ public final class RelayCore<T, R> {
 
   /// One step of SplitMix64.
   private static long mix(long seed, long value) {
-    return new SplittableRandom(seed + value).nextLong();
+    long bits = seed + value + 0x9e3779b97f4a7c15L;
+    bits = (bits ^ (bits >>> 30)) * 0xbf58476d1ce4e5b9L;
+    bits = (bits ^ (bits >>> 27)) * 0x94d049bb133111ebL;
+    return bits ^ (bits >>> 31);
   }
 }
