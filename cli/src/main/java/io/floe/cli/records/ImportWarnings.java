@@ -107,7 +107,7 @@ final class ImportWarnings implements AutoCloseable {
       return JsonText.parseValue(json).equals(ImportWarnings::compare, JsonText.parseValue(data))
           ? null
           : "differs from";
-    } catch (CommandFailure | InvalidValue _) {
+    } catch (CommandFailure | RemoteException | InvalidValue _) {
       return unknown;
     }
   }

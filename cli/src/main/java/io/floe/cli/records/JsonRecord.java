@@ -78,19 +78,23 @@ final class JsonRecord {
   }
 
   /// The record with the JSON of its decoded key or value in their place, for a schema to encode.
+  /// Only bytes that are still encoded are replaced: a script may have put its own JSON there.
   JsonRecord withDecoded(boolean isKeyWanted, boolean isValueWanted) {
+    String newKey = isKeyWanted && isEncoded(key) ? decodedKey : null;
+    String newValue = isValueWanted && isEncoded(value) ? decodedValue : null;
     return new JsonRecord(
         partition,
         timestamp,
-        isKeyWanted && key != null && decodedKey != null
-            ? decodedKey.getBytes(StandardCharsets.UTF_8)
-            : key,
-        isValueWanted && value != null && decodedValue != null
-            ? decodedValue.getBytes(StandardCharsets.UTF_8)
-            : value,
+        newKey == null ? key : newKey.getBytes(StandardCharsets.UTF_8),
+        newValue == null ? value : newValue.getBytes(StandardCharsets.UTF_8),
         headers,
-        isKeyWanted ? null : decodedKey,
-        isValueWanted ? null : decodedValue);
+        newKey == null ? decodedKey : null,
+        newValue == null ? decodedValue : null);
+  }
+
+  /// A schema's id follows a zero byte, with which no JSON begins.
+  private static boolean isEncoded(byte @Nullable [] bytes) {
+    return bytes != null && bytes.length > 0 && bytes[0] == 0;
   }
 
   /// Errors: `IllegalArgumentException` that says what is wrong.

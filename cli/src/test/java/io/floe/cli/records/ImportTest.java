@@ -56,9 +56,10 @@ class ImportTest {
     String field = "\"decodedValue\":{\"data\":" + data + ",\"schemaId\":1}";
 
     assertThat(warningsOf(field)).contains("is ignored", "--value-schema");
-    assertThat(JsonRecord.parse("{" + field + ",\"value\":\"v\"}").withDecoded(false, true).value)
-        .asString(UTF_8)
-        .isEqualTo(data);
+    JsonRecord exported = JsonRecord.parse("{" + field + ",\"valueBase64\":\"AAAAAAEC\"}");
+    assertThat(exported.withDecoded(false, true).value).asString(UTF_8).isEqualTo(data);
+    JsonRecord rewritten = JsonRecord.parse("{" + field + ",\"value\":\"{}\"}");
+    assertThat(rewritten.withDecoded(false, true).value).asString(UTF_8).isEqualTo("{}");
   }
 
   @Test
