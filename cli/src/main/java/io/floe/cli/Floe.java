@@ -81,6 +81,7 @@ import picocli.CommandLine.Spec;
       ConsumeCommand.class,
       PerfCommand.class,
       InspectCommand.class,
+      CompletionCommand.class,
       DemoCommand.class,
       BenchCommand.class,
       ScriptCommands.Dist.class,
@@ -217,7 +218,17 @@ public final class Floe implements Runnable {
     } else {
       say(err, firstLower(String.valueOf(e.getMessage())));
     }
-    CommandLine.UnmatchedArgumentException.printSuggestions(e, err);
+    String first =
+        e instanceof CommandLine.UnmatchedArgumentException unmatched
+            ? unmatched.getUnmatched().getFirst()
+            : "";
+    if (isCommandWanted
+        && line.getParent() != null
+        && line.getCommandSpec().root().subcommands().containsKey(first)) {
+      err.println("Did you mean: floe " + first + "?");
+    } else {
+      CommandLine.UnmatchedArgumentException.printSuggestions(e, err);
+    }
     err.println("Try '" + line.getCommandSpec().qualifiedName() + " --help'.");
     return ExitCodes.USAGE;
   }

@@ -150,11 +150,7 @@ final class ConsoleFixture implements BeforeEachCallback, AfterEachCallback, Aft
   public void afterEach(ExtensionContext context) throws IOException {
     if (context.getExecutionException().isPresent()) {
       hasFailed = true;
-      Path logs = Path.of(System.getProperty("floe.test.logs", "target/node-logs"));
-      Path file = logs.resolve(context.getRequiredTestMethod().getName() + ".png");
-      Files.createDirectories(logs);
-      browser().saveScreenshot(file);
-      System.out.println("NOTE screenshot: " + file.toAbsolutePath());
+      saveScreenshot(context.getRequiredTestMethod().getName());
     }
     browser().leave();
     assertNoBrowserErrors();
@@ -175,5 +171,13 @@ final class ConsoleFixture implements BeforeEachCallback, AfterEachCallback, Aft
     } finally {
       nodes.close(hasFailed);
     }
+  }
+
+  /// Saves what the browser shows next to the nodes' logs, for a person to look at.
+  void saveScreenshot(String name) throws IOException {
+    Path logs =
+        Files.createDirectories(Path.of(System.getProperty("floe.test.logs", "target/node-logs")));
+    browser().saveScreenshot(logs.resolve(name + ".png"));
+    System.out.println("NOTE screenshot: " + logs.resolve(name + ".png").toAbsolutePath());
   }
 }

@@ -411,14 +411,14 @@ final class ConsoleMultiJvmTest {
 
     browser.choose("Start at", "Newest");
     browser.type("Search", "event-" + Keys.ENTER);
-    browser.awaitColumn("Records", "Value", events(0, 50));
+    browser.awaitColumn("Records", "Value", events(70, 120).reversed());
     browser.click("Continue search");
-    browser.awaitColumn("Records", "Value", events(0, 100));
+    browser.awaitColumn("Records", "Value", events(20, 120).reversed());
     browser.type("Search", "event-77" + Keys.ENTER);
     browser.awaitColumn("Records", "Value", List.of("event-77"));
-    browser.awaitText(".summary", "Searched 120 records", "Reached the end");
+    browser.awaitText(".summary", "Searched 120 records", "Reached the start");
     browser.back();
-    browser.awaitColumn("Records", "Value", events(0, 50));
+    browser.awaitColumn("Records", "Value", events(70, 120).reversed());
 
     browser.open(byOffset);
     browser.awaitColumn("Records", "Value", events(115, 120));
@@ -466,6 +466,7 @@ final class ConsoleMultiJvmTest {
       CONSOLE.open("topics/ledger");
       browser.awaitColumn("Records", "Value", List.of("plain"));
       browser.awaitText("main", "An open transaction holds back later records");
+      browser.click("Filters");
       browser.choose("Isolation", "Uncommitted");
       browser.awaitColumn("Records", "Value", List.of("open", "plain"));
 

@@ -37,6 +37,7 @@ final class ConfigFile {
   private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\{\\??([^}]+)}");
   private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"");
   private static final Pattern ADDRESS = Pattern.compile("[=\\[,:].*[\\w\\]}]:\\d");
+  private static final Pattern URL = Pattern.compile("^[^#/]*[=:]\\s*\\w+://");
   private static final Pattern PATH_KEY =
       Pattern.compile("floe\\..*([.-]dirs?|[.-]directory|-file)");
   private static final Pattern WRONG_QUOTES = Pattern.compile("(?s)['\u2018\u201c\u201e].*");
@@ -161,6 +162,10 @@ final class ConfigFile {
   /// The parser's message, or a better one for an address without quotes.
   static String syntaxProblem(ConfigException e, String source) {
     String bare = QUOTED.matcher(source).replaceAll("q").replaceFirst("(#|//).*", "");
+    if (e instanceof ConfigException.Parse
+        && URL.matcher(QUOTED.matcher(source).replaceAll("q")).find()) {
+      return "a URL needs double quotes, as in \"s3://bucket/prefix\"";
+    }
     if (e instanceof ConfigException.Parse && ADDRESS.matcher(bare).find()) {
       return "an address needs double quotes, as in \"10.0.0.1:9092\"";
     }

@@ -99,6 +99,10 @@ final class KnownKeys {
   String suggestion(String typed) {
     String key = String.join(".", ConfigUtil.splitPath(typed));
     String full = key.startsWith(PREFIX) ? key : PREFIX + key;
+    if (full.equals(PREFIX + "num.partitions")) {
+      // By its spelling, Kafka's name is nearest to the partitions of the offsets topic.
+      return "; did you mean floe.gateway.default-partitions?";
+    }
     String section = full.substring(0, full.lastIndexOf('.') + 1);
     String name = full.substring(section.length());
     List<String> siblings =

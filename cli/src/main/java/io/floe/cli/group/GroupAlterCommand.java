@@ -1,10 +1,10 @@
 package io.floe.cli.group;
 
 import io.floe.cli.http.RouteOptions;
-import io.floe.cli.options.Durations;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
 import io.floe.http.v1.admin.Change;
+import io.floe.model.units.Durations;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,25 +2,23 @@ package io.floe.cli.group;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.floe.adminclient.ClusterConnection;
-import io.floe.adminclient.ConsumeOptions.Start;
 import io.floe.adminclient.GroupDescription;
-import io.floe.adminclient.GroupReset;
 import io.floe.adminclient.GroupSummary;
 import io.floe.cli.options.BootstrapOption;
-import io.floe.cli.options.ConsumeFrom;
-import io.floe.cli.options.Durations;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
+import io.floe.cli.output.ControlCharacters;
 import io.floe.cli.output.Json;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
 import io.floe.cli.output.TextTable;
 import io.floe.http.v1.groups.GroupJson;
+import io.floe.http.v1.groups.Obstacles;
+import io.floe.model.units.Durations;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,7 +37,7 @@ import picocli.CommandLine.Spec;
       GroupCommand.ListGroups.class,
       GroupCommand.Describe.class,
       GroupAlterCommand.class,
-      GroupCommand.Reset.class,
+      GroupResetCommand.class,
       GroupCommand.Delete.class,
     },
     footer = {"", "Examples:", "  floe group list", "  floe group describe billing"})
@@ -110,6 +108,7 @@ public final class GroupCommand implements Runnable {
         "the lag counts from the first record.",
         "The end and the lag are - where no node writes the partition now.",
         "A member of a Kafka Streams group reads the partitions of its active tasks.",
+        "What holds the group up is named on standard error, and in --json.",
         "",
         "In a share group, start is the offset of the oldest unfinished record, age is",
         "that record's age, and lag leaves out the finished records. The last five",
@@ -156,8 +155,12 @@ public final class GroupCommand implements Runnable {
           }
         }
         GroupDescription found = share == null ? log.groups().describe(group) : share.description();
+        List<Obstacles.Obstacle> obstacles;
+        try (GroupRouteClient routes = new GroupRouteClient(node, group)) {
+          obstacles = routes.obstacles();
+        }
         if (isJson) {
-          writeJson(out, found, share);
+          writeJson(out, found, share, obstacles);
           return;
         }
         out.line(
@@ -176,6 +179,10 @@ public final class GroupCommand implements Runnable {
           members(found).lines().forEach(out::line);
         } else {
           (share == null ? progress(found).lines() : share.lines()).forEach(out::line);
+        }
+        out.flush();
+        if (obstacles != null) {
+          obstacles.forEach(each -> Terminal.standardError().note(each.message()));
         }
       }
     }
@@ -242,11 +249,14 @@ public final class GroupCommand implements Runnable {
     }
 
     public static void writeJson(StandardOutput out, GroupDescription found) {
-      writeJson(out, found, null);
+      writeJson(out, found, null, null);
     }
 
     private static void writeJson(
-        StandardOutput out, GroupDescription found, @Nullable ShareGroupReport share) {
+        StandardOutput out,
+        GroupDescription found,
+        @Nullable ShareGroupReport share,
+        @Nullable List<Obstacles.Obstacle> obstacles) {
       Json.line(
           out,
           json -> {
@@ -272,6 +282,12 @@ public final class GroupCommand implements Runnable {
             if (share != null) {
               share.writeConfigs(json);
             }
+            if (obstacles != null) {
+              json.writeFieldName("obstacles");
+              json.writeRawValue(
+                  ControlCharacters.escape(
+                      new String(io.floe.http.rest.Json.write(obstacles), StandardCharsets.UTF_8)));
+            }
           });
     }
 
@@ -296,124 +312,6 @@ public final class GroupCommand implements Runnable {
       Json.known(json, "lag", progress.lagRecords());
       Json.known(json, "lagMillis", progress.lagMillis());
       json.writeStringField("member", progress.member());
-    }
-  }
-
-  /// `floe group reset`.
-  @Command(
-      name = "reset",
-      description = "Move the committed offsets of a group that has no members.",
-      footer = {
-        "",
-        "Examples:",
-        "  floe group reset billing --topic orders --to earliest --dry-run",
-        "  floe group reset billing --topic orders --to 2026-01-31T12:00:00Z",
-        "  floe group reset billing --topic orders --to 2h      # two hours ago",
-        "  floe group reset billing --topic orders --partition 2 --to 1500",
-        "  floe group reset workers --topic jobs --to earliest --share",
-        "",
-        "An offset outside the log becomes the log's start or end, with a warning.",
-        "A group that does not exist is created: a consumer group, unless --share is",
-        "given. A share group delivers every record from its new start offset on,",
-        "including those that it had finished.",
-      })
-  static final class Reset implements Runnable {
-    @Mixin HelpOption help = new HelpOption();
-
-    @Mixin BootstrapOption node = new BootstrapOption();
-
-    @Parameters(paramLabel = "GROUP", description = "The group.")
-    String group = "";
-
-    @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "The topic.")
-    String topic = "";
-
-    @Option(
-        names = {"-p", "--partition"},
-        paramLabel = "N",
-        split = ",",
-        description = "Only this partition; may be repeated.")
-    Set<Integer> partitions = Set.of();
-
-    @Option(
-        names = "--to",
-        paramLabel = "WHERE",
-        required = true,
-        description = ConsumeFrom.HELP + ".")
-    ConsumeFrom to = ConsumeFrom.parse("latest");
-
-    @Option(names = "--share", description = "If the group does not exist, create a share group.")
-    boolean isShareGroup;
-
-    @Option(names = "--dry-run", description = "Only show what would change.")
-    boolean isDryRun;
-
-    @Option(names = "--json", description = "Print one JSON object per partition.")
-    boolean isJson;
-
-    @Override
-    public void run() {
-      to.echo("--to", Terminal.standardError());
-      try (ClusterConnection log = node.connect();
-          StandardOutput out = StandardOutput.open()) {
-        List<GroupReset> resets = reset(log);
-        resets.forEach(this::warnIfOutside);
-        if (isJson) {
-          resets.forEach(reset -> json(out, reset));
-          return;
-        }
-        TextTable table = new TextTable("topic", "partition", "committed", "now");
-        for (GroupReset reset : resets) {
-          table.row(
-              reset.topic(),
-              Integer.toString(reset.partition()),
-              reset.before() < 0 ? "-" : Long.toString(reset.before()),
-              Long.toString(reset.after()));
-        }
-        table.lines().forEach(out::line);
-        if (isDryRun) {
-          out.line("nothing was changed (--dry-run)");
-        }
-      }
-    }
-
-    private List<GroupReset> reset(ClusterConnection log) {
-      if (!isShareGroup && !log.groups().isShareGroup("reset group " + group, group)) {
-        return log.groups().reset(group, topic, partitions, to.start(), isDryRun);
-      }
-      try (GroupRouteClient routes = new GroupRouteClient(node, group)) {
-        return routes.reset(topic, partitions, to.start(), isDryRun);
-      }
-    }
-
-    private void warnIfOutside(GroupReset reset) {
-      if (to.start() instanceof Start.Offset(long asked) && asked != reset.after()) {
-        Terminal.standardError()
-            .warn(
-                "offset %d is outside %s-%d; using its %s, %d"
-                    .formatted(
-                        asked,
-                        reset.topic(),
-                        reset.partition(),
-                        asked < reset.after() ? "start" : "end",
-                        reset.after()));
-      }
-    }
-
-    private void json(StandardOutput out, GroupReset reset) {
-      Json.line(
-          out,
-          json -> {
-            json.writeStringField("topic", reset.topic());
-            json.writeNumberField("partition", reset.partition());
-            if (reset.before() < 0) {
-              json.writeNullField("before");
-            } else {
-              json.writeNumberField("before", reset.before());
-            }
-            json.writeNumberField("after", reset.after());
-            json.writeBooleanField("dryRun", isDryRun);
-          });
     }
   }
 

@@ -1,11 +1,13 @@
 package io.floe.cli.group;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.floe.adminclient.ConsumeOptions.Start;
 import io.floe.adminclient.GroupReset;
+import io.floe.adminclient.RemoteException;
 import io.floe.cli.http.ApiClient;
 import io.floe.cli.options.BootstrapOption;
+import io.floe.cli.output.CommandFailure;
 import io.floe.http.v1.groups.GroupJson;
+import io.floe.http.v1.groups.Obstacles;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Calls the routes of one group through `--bootstrap`.
 ///
@@ -54,31 +57,41 @@ final class GroupRouteClient implements AutoCloseable {
                 TreeMap::new));
   }
 
+  /// Why the group does not advance. Null if the node cannot tell, as one of 0.4.0 or an embedded
+  /// one.
+  @Nullable List<Obstacles.Obstacle> obstacles() {
+    try {
+      return api.read(api.get(target(group, "/obstacles")), Obstacles.Report.class).obstacles();
+    } catch (CommandFailure | RemoteException _) {
+      return null;
+    }
+  }
+
   GroupJson.Settings settings() {
     return api.read(api.get(target(group, "/config")), GroupJson.Settings.class);
   }
 
-  /// Resets a share group, or creates one.
+  /// Resets a group, or creates one.
   ///
+  /// @param topic null for all
   /// @param partitions empty for all
-  List<GroupReset> reset(String topic, Set<Integer> partitions, Start to, boolean isDryRun) {
-    Map<String, Object> body =
-        new HashMap<>(
-            switch (to) {
-              case Start.Earliest _ -> Map.<String, Object>of("to", "earliest");
-              case Start.Latest _ -> Map.<String, Object>of("to", "latest");
-              case Start.Offset(long offset) ->
-                  Map.<String, Object>of("to", "offset", "offset", offset);
-              case Start.Timestamp(long millis) ->
-                  Map.<String, Object>of("to", "timestamp", "timestamp", Math.max(0, millis));
-            });
-    body.put("share", true);
-    body.put(
-        "topics",
-        List.of(
-            partitions.isEmpty()
-                ? Map.of("topic", topic)
-                : Map.of("topic", topic, "partitions", partitions)));
+  /// @param to the fields of the body that say where to move
+  List<GroupReset> reset(
+      @Nullable String topic,
+      Set<Integer> partitions,
+      Map<String, Object> to,
+      boolean isShareGroup,
+      boolean isDryRun) {
+    Map<String, Object> body = new HashMap<>(to);
+    body.put("share", isShareGroup);
+    if (topic != null) {
+      body.put(
+          "topics",
+          List.of(
+              partitions.isEmpty()
+                  ? Map.of("topic", topic)
+                  : Map.of("topic", topic, "partitions", partitions)));
+    }
     JsonNode response =
         api.send("POST", target(group, "/offsets/reset") + "&dryRun=" + isDryRun, body);
     return api.read(response, GroupJson.Changes.class).offsets().stream()

@@ -2,11 +2,11 @@ package io.floe.cli.group;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.floe.adminclient.GroupDescription;
-import io.floe.cli.options.Durations;
 import io.floe.cli.output.Json;
 import io.floe.cli.output.TextTable;
 import io.floe.http.v1.groups.GroupJson;
 import io.floe.http.v1.groups.QueueJson;
+import io.floe.model.units.Durations;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

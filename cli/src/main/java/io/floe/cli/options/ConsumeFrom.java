@@ -2,6 +2,7 @@ package io.floe.cli.options;
 
 import io.floe.adminclient.ConsumeOptions.Start;
 import io.floe.cli.output.Terminal;
+import io.floe.model.units.Durations;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;

@@ -2,6 +2,7 @@ package io.floe.cli.options;
 
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.Terminal;
+import io.floe.model.units.Durations;
 import java.util.OptionalLong;
 
 /// The value of `--timeout`: a number of seconds, or a duration with a unit.

@@ -1,8 +1,8 @@
 package io.floe.cli.perf;
 
-import io.floe.cli.options.Durations;
-import io.floe.cli.options.Sizes;
 import io.floe.cli.output.CommandFailure;
+import io.floe.model.units.Durations;
+import io.floe.model.units.Sizes;
 import java.time.Duration;
 import java.util.OptionalLong;
 

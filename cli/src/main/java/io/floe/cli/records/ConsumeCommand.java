@@ -2,18 +2,24 @@ package io.floe.cli.records;
 
 import io.floe.adminclient.ClusterConnection;
 import io.floe.adminclient.ConsumeOptions;
+import io.floe.adminclient.ConsumeOptions.Start;
 import io.floe.adminclient.ConsumedRecords;
+import io.floe.adminclient.RemoteException;
 import io.floe.adminclient.RemoteRecord;
 import io.floe.cli.options.BootstrapOption;
 import io.floe.cli.options.ConsumeFrom;
+import io.floe.cli.options.FilterOptions;
 import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.NormalEnd;
+import io.floe.cli.output.Nouns;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.Terminal;
+import io.floe.http.filter.RecordFilter;
 import io.floe.model.transaction.Isolation;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +40,10 @@ import picocli.CommandLine.Parameters;
       "  floe consume orders --from latest --print key,offset",
       "  floe consume orders --from 2026-01-31T12:00:00Z --count 10",
       "  floe consume orders --from 1h          # the last hour, then wait for more",
-      "  floe consume orders --partition 2 --from 1500",
+      "  floe consume orders --partition 2 --from 1500 --to 1600",
+      "  floe consume orders --last 10",
+      "  floe consume orders --key u-42 --last 1    # its newest record",
+      "  floe consume orders --field customer.name=Ada --from 2h --to 1h",
       "  floe consume orders --decode           # records with a schema, as JSON",
       "  floe consume orders --group billing    # shares the partitions with others",
       "  floe consume jobs --share-group workers  # shares the records with others",
@@ -64,6 +73,22 @@ public final class ConsumeCommand implements Runnable {
               + " (default: earliest). With --group only earliest or latest, which apply where"
               + " nothing is committed.")
   @Nullable ConsumeFrom from;
+
+  @Option(
+      names = "--to",
+      paramLabel = "WHERE",
+      description =
+          "Stop before this offset or time, or at the end if that comes first. Written like --from.")
+  @Nullable ConsumeFrom to;
+
+  @Option(
+      names = "--last",
+      paramLabel = "N",
+      description =
+          "Print only the newest N records of all partitions together, oldest first, and stop. It searches backward, no further than --from.")
+  @Nullable Integer last;
+
+  @Mixin FilterOptions filters = new FilterOptions();
 
   @Option(names = "--from-beginning", description = "The same as --from earliest.")
   boolean isFromBeginning;
@@ -140,16 +165,20 @@ public final class ConsumeCommand implements Runnable {
     if (isJson && !fields.isEmpty()) {
       throw CommandFailure.usage("--json has all fields; leave out --print");
     }
+    RecordFilter filter = filters.filter();
+    checkRange(filter != null);
+    RecordSearch search = new RecordSearch(node, filter);
     Function<ClusterConnection, ConsumedRecords> source =
-        shareGroup == null ? partitionSource() : shareSource(shareGroup);
-    try (NormalEnd end = NormalEnd.install();
+        shareGroup == null ? partitionSource(search, filter != null) : shareSource(shareGroup);
+    try (search;
+        NormalEnd end = NormalEnd.install();
         StandardOutput out = StandardOutput.open();
         ClusterConnection log = node.connect();
         DecodedFields decoded = new DecodedFields(node, decodesKeys, decodesValues);
         ConsumedRecords records = source.apply(log)) {
       end.stopBy(records::stop);
       RecordPrinter printer = new RecordPrinter(out, printedFields(), isJson);
-      while (true) {
+      for (long printed = 0; printed != count; ) {
         // Before a wait, whoever reads the pipe wants what is here. A share group accepts each
         // record on its own, so it must be known which ones a closed or full pipe has taken.
         if (shareGroup != null || !records.hasBuffered()) {
@@ -160,10 +189,68 @@ public final class ConsumeCommand implements Runnable {
           break;
         }
         RemoteRecord record = records.next();
-        printer.print(record, decoded.key(record), decoded.value(record));
+        if (last != null || search.test(record)) {
+          search.clearProgress();
+          printer.print(record, decoded.key(record), decoded.value(record));
+          printed++;
+        }
       }
       out.flush();
       records.processed();
+      if ((isUntilEnd || last != null)
+          && to == null
+          && count == -1
+          && isolation != Isolation.READ_UNCOMMITTED) {
+        search.clearProgress();
+        noteOpenTransactions(log);
+      }
+    }
+  }
+
+  private void checkRange(boolean hasFilter) {
+    String option = last != null ? "--last" : to != null ? "--to" : hasFilter ? "a filter" : null;
+    if (option != null && (group != null || shareGroup != null)) {
+      throw CommandFailure.usage(
+          option + " cannot be used with a group, which would skip records for good");
+    }
+    if (last != null && (last < 0 || count != -1)) {
+      throw CommandFailure.usage(
+          last < 0
+              ? "--last " + last + ": must not be negative"
+              : "--last cannot be used with --count");
+    }
+    if (from != null && to != null && isAfter(from.start(), to.start())) {
+      throw CommandFailure.usage("--to " + to.text() + " is before --from " + from.text());
+    }
+  }
+
+  private static boolean isAfter(Start one, Start other) {
+    return (one instanceof Start.Offset(long from)
+            && other instanceof Start.Offset(long to)
+            && from > to)
+        || (one instanceof Start.Timestamp(long since)
+            && other instanceof Start.Timestamp(long until)
+            && since > until);
+  }
+
+  private void noteOpenTransactions(ClusterConnection log) {
+    SortedSet<Integer> held;
+    try {
+      held = log.offsets().heldBack(topic, partitions);
+    } catch (RemoteException _) {
+      // All records are printed, so the command has not failed.
+      return;
+    }
+    if (!held.isEmpty()) {
+      Terminal.standardError()
+          .note(
+              "an open transaction hides the last records of "
+                  + Nouns.counted(held.size(), "partition")
+                  + ", such as "
+                  + topic
+                  + "-"
+                  + held.first()
+                  + "; --isolation-level read_uncommitted prints them");
     }
   }
 
@@ -173,16 +260,28 @@ public final class ConsumeCommand implements Runnable {
         : fields;
   }
 
-  private Function<ClusterConnection, ConsumedRecords> partitionSource() {
+  private Function<ClusterConnection, ConsumedRecords> partitionSource(
+      RecordSearch search, boolean hasFilter) {
     ConsumeFrom where = from == null ? ConsumeFrom.parse("earliest") : from;
     if (isFromBeginning && !(where.start() instanceof ConsumeOptions.Start.Earliest)) {
       throw CommandFailure.usage("--from-beginning contradicts --from " + where.text());
     }
     Isolation level = isolation == null ? Isolation.READ_COMMITTED : isolation;
     ConsumeOptions options =
-        new ConsumeOptions(topic, group, partitions, where.start(), count, isUntilEnd, level);
+        new ConsumeOptions(
+            topic,
+            group,
+            partitions,
+            where.start(),
+            hasFilter ? -1 : count,
+            isUntilEnd || to != null || last != null,
+            level,
+            to == null ? null : to.start());
     where.echo("--from", Terminal.standardError());
-    return log -> log.consume(options);
+    if (to != null) {
+      to.echo("--to", Terminal.standardError());
+    }
+    return log -> last == null ? log.consume(options) : log.consumeLast(options, last, search);
   }
 
   private Function<ClusterConnection, ConsumedRecords> shareSource(String name) {

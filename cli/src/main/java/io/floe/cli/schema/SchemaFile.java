@@ -2,10 +2,12 @@ package io.floe.cli.schema;
 
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.Terminal;
+import io.floe.http.registry.SchemaGuess;
 import io.floe.http.registry.SchemaJson;
 import io.floe.model.TextEncoding;
 import io.floe.model.schema.SchemaFormat;
 import io.floe.model.schema.SchemaReference;
+import io.floe.model.schema.SchemaRefusal;
 import io.floe.schemas.SchemaDefinition;
 import io.floe.schemas.format.FormatLimits;
 import java.io.IOException;
@@ -65,7 +67,12 @@ final class SchemaFile {
     references.forEach(SchemaFile::split);
     SchemaFormat named = format();
     String text = text();
-    SchemaDefinition wrapped = SchemaGuess.unwrap(text);
+    SchemaDefinition wrapped;
+    try {
+      wrapped = SchemaGuess.unwrap(text);
+    } catch (SchemaRefusal e) {
+      throw new CommandFailure("the file holds a registry's version, but " + e.getMessage(), e);
+    }
     if (wrapped != null) {
       if (format != null && format != wrapped.format()) {
         Terminal.standardError()
@@ -73,7 +80,10 @@ final class SchemaFile {
       }
       return wrapped;
     }
-    String doubt = named == SchemaFormat.JSON ? SchemaGuess.doubtAsJsonSchema(text) : null;
+    String doubt =
+        named == SchemaFormat.JSON
+            ? SchemaGuess.doubtAsJsonSchema(text, "add --format avro")
+            : null;
     if (doubt != null) {
       Terminal.standardError().warn(file + ": " + doubt);
     }

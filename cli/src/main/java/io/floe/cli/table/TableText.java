@@ -2,11 +2,11 @@ package io.floe.cli.table;
 
 import io.floe.api.table.TableStatus.Contents;
 import io.floe.api.table.TableStatus.Partition;
-import io.floe.cli.options.Durations;
-import io.floe.cli.options.Sizes;
 import io.floe.cli.output.Nouns;
 import io.floe.cli.output.TextTable;
 import io.floe.http.v1.admin.TableView;
+import io.floe.model.units.Durations;
+import io.floe.model.units.Sizes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,7 +138,8 @@ final class TableText {
   }
 
   private static String behind(TableView table) {
-    long seconds = table.lagMillis() / 1_000;
+    // An idle table is not behind, however long ago it last looked at its topic.
+    long seconds = lag(table.partitions()).equals("0") ? 0 : table.lagMillis() / 1_000;
     return seconds < 60 ? seconds + " s" : Durations.describe(seconds * 1_000);
   }
 

@@ -2,10 +2,10 @@ package io.floe.cli.tiering;
 
 import io.floe.cli.http.RouteOptions;
 import io.floe.cli.options.HelpOption;
-import io.floe.cli.options.Sizes;
 import io.floe.cli.output.Nouns;
 import io.floe.cli.output.TextTable;
 import io.floe.http.v1.admin.TieringOverview;
+import io.floe.model.units.Sizes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

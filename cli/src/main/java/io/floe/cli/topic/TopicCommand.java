@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
 /// `floe topic …`.
 @Command(
     name = "topic",
-    description = "Create, list, describe, alter, compact and delete topics.",
+    description =
+        "Create, list, describe, alter, compact, trim and delete topics, and replay dead letters.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       TopicCommand.Create.class,
@@ -34,6 +35,8 @@ import picocli.CommandLine.Spec;
       TopicCommand.Alter.class,
       TopicDefaultsCommand.class,
       TopicCompactCommand.class,
+      TopicTrimCommand.class,
+      TopicReplayCommand.class,
       TopicCommand.Delete.class,
     },
     footer = {"", "Examples:", "  floe topic create orders --partitions 6", "  floe topic list"})
@@ -47,7 +50,7 @@ public final class TopicCommand implements Runnable {
     if (spec != null) {
       throw new ParameterException(
           spec.commandLine(),
-          "expected a subcommand: create, list, describe, alter, defaults, compact or delete");
+          "expected a subcommand: create, list, describe, alter, defaults, compact, trim, replay or delete");
     }
   }
 

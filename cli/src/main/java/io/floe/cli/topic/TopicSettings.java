@@ -1,13 +1,13 @@
 package io.floe.cli.topic;
 
-import io.floe.cli.options.Durations;
-import io.floe.cli.options.Sizes;
 import io.floe.cli.output.CommandFailure;
 import io.floe.cli.output.Terminal;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigNames;
 import io.floe.model.metadata.TopicConfigNotes;
 import io.floe.model.metadata.TopicConfigRules;
+import io.floe.model.units.Durations;
+import io.floe.model.units.Sizes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

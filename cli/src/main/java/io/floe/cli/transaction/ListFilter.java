@@ -1,8 +1,8 @@
 package io.floe.cli.transaction;
 
-import io.floe.cli.options.Durations;
 import io.floe.cli.output.CommandFailure;
 import io.floe.model.transaction.TransactionState;
+import io.floe.model.units.Durations;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Iterator;

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
@@ -137,6 +138,18 @@ public final class ClusterConnection implements AutoCloseable {
       topics().requireReadable(options.topic());
     }
     return RemoteRecords.open(common, options);
+  }
+
+  /// The newest `count` records within the options' range that pass a test, oldest first.
+  ///
+  /// @param options with `isUntilEnd`, and without a group or a count
+  public ConsumedRecords consumeLast(
+      ConsumeOptions options, int count, Predicate<RemoteRecord> test) {
+    return new LastRecords(consume(options), count, test);
+  }
+
+  public LogOffsets offsets() {
+    return new LogOffsets(admin);
   }
 
   /// The records of a topic that a new member of a share group acquires.

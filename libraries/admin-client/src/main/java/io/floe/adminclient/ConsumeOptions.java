@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param count after how many records to stop, -1 for never
 /// @param group whose committed offsets to go on from and to move on; null to read alone
 /// @param isUntilEnd whether to stop at what was the end of each partition when consuming began
+/// @param to with `isUntilEnd`, an earlier end, which is not included
 /// @param isolation with `READ_COMMITTED`, the end of a partition is its last stable offset
 public record ConsumeOptions(
     String topic,
@@ -19,7 +20,19 @@ public record ConsumeOptions(
     Start from,
     long count,
     boolean isUntilEnd,
-    Isolation isolation) {
+    Isolation isolation,
+    @Nullable Start to) {
+  /// Without an earlier end.
+  public ConsumeOptions(
+      String topic,
+      @Nullable String group,
+      Set<Integer> partitions,
+      Start from,
+      long count,
+      boolean isUntilEnd,
+      Isolation isolation) {
+    this(topic, group, partitions, from, count, isUntilEnd, isolation, null);
+  }
 
   /// For committed records.
   public ConsumeOptions(
@@ -70,19 +83,19 @@ public record ConsumeOptions(
   }
 
   public ConsumeOptions withPartitions(Set<Integer> newPartitions) {
-    return new ConsumeOptions(topic, group, newPartitions, from, count, isUntilEnd, isolation);
+    return new ConsumeOptions(topic, group, newPartitions, from, count, isUntilEnd, isolation, to);
   }
 
   public ConsumeOptions withFrom(Start newFrom) {
-    return new ConsumeOptions(topic, group, partitions, newFrom, count, isUntilEnd, isolation);
+    return new ConsumeOptions(topic, group, partitions, newFrom, count, isUntilEnd, isolation, to);
   }
 
   public ConsumeOptions withCount(long newCount) {
-    return new ConsumeOptions(topic, group, partitions, from, newCount, isUntilEnd, isolation);
+    return new ConsumeOptions(topic, group, partitions, from, newCount, isUntilEnd, isolation, to);
   }
 
   public ConsumeOptions withUntilEnd(boolean newUntilEnd) {
-    return new ConsumeOptions(topic, group, partitions, from, count, newUntilEnd, isolation);
+    return new ConsumeOptions(topic, group, partitions, from, count, newUntilEnd, isolation, to);
   }
 
   /// The value of Kafka's `isolation.level`.

@@ -2,10 +2,8 @@ package io.floe.adminclient;
 
 import io.floe.adminclient.ConsumeOptions.Start;
 import io.floe.adminclient.RemoteException.Kind;
-import io.floe.api.group.OffsetReset;
 import io.floe.model.metadata.OffsetGaps;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -282,18 +280,6 @@ public final class GroupAdmin {
     return lags;
   }
 
-  private Map<TopicPartition, Long> offsets(
-      String action, Collection<TopicPartition> partitions, OffsetSpec which) {
-    Map<TopicPartition, OffsetSpec> query = new HashMap<>();
-    partitions.forEach(partition -> query.put(partition, which));
-    Map<TopicPartition, Long> offsets = new HashMap<>();
-    for (Map.Entry<TopicPartition, ListOffsetsResultInfo> entry :
-        RemoteFailures.await(action, admin.listOffsets(query).all()).entrySet()) {
-      offsets.put(entry.getKey(), entry.getValue().offset());
-    }
-    return offsets;
-  }
-
   /// Moves the committed offsets of a group without members. An offset outside the log becomes the
   /// log's start or end.
   ///
@@ -303,31 +289,13 @@ public final class GroupAdmin {
   public List<GroupReset> reset(
       String group, String topic, Set<Integer> partitions, Start to, boolean isDryRun) {
     String action = "reset group " + group;
-    List<TopicPartition> wanted = partitions(action, topic, partitions);
-    Map<TopicPartition, Long> starts = offsets(action, wanted, OffsetSpec.earliest());
-    OffsetReset.Target target =
-        switch (to) {
-          case Start.Earliest _ -> new OffsetReset.Earliest();
-          case Start.Latest _ -> new OffsetReset.Latest();
-          case Start.Offset(long offset) -> new OffsetReset.Offset(offset);
-          case Start.Timestamp(long millis) -> new OffsetReset.Timestamp(millis);
-        };
-    Map<TopicPartition, Long> found =
-        to instanceof Start.Timestamp(long millis)
-            ? offsets(action, wanted, OffsetSpec.forTimestamp(millis))
-            : Map.of();
-    // Read last, so that a record that the lookup has just found is not beyond the end.
-    Map<TopicPartition, Long> ends = offsets(action, wanted, OffsetSpec.latest());
+    Map<Integer, Long> offsets = new LogOffsets(admin).resolve(action, topic, partitions, to);
     Map<TopicPartition, Long> before = committed(action, group);
     Map<TopicPartition, OffsetAndMetadata> after = new HashMap<>();
     List<GroupReset> resets = new ArrayList<>();
-    for (TopicPartition partition : wanted) {
-      long offset =
-          target.resolve(
-              before.getOrDefault(partition, 0L),
-              found.getOrDefault(partition, -1L),
-              RemoteFailures.present(action, starts.get(partition)),
-              RemoteFailures.present(action, ends.get(partition)));
+    for (Map.Entry<Integer, Long> each : offsets.entrySet()) {
+      TopicPartition partition = new TopicPartition(topic, each.getKey());
+      long offset = each.getValue();
       after.put(partition, new OffsetAndMetadata(offset));
       resets.add(
           new GroupReset(
@@ -337,28 +305,6 @@ public final class GroupAdmin {
       RemoteFailures.await(action, admin.alterConsumerGroupOffsets(group, after).all());
     }
     return resets;
-  }
-
-  private List<TopicPartition> partitions(String action, String topic, Set<Integer> chosen) {
-    int count =
-        RemoteFailures.await(
-                action, admin.describeTopics(List.of(topic)).topicNameValues().get(topic))
-            .partitions()
-            .size();
-    List<TopicPartition> partitions = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      if (chosen.isEmpty() || chosen.contains(i)) {
-        partitions.add(new TopicPartition(topic, i));
-      }
-    }
-    for (int partition : chosen) {
-      if (partition < 0 || partition >= count) {
-        throw new RemoteException(
-            action + ": topic \"" + topic + "\" has no partition " + partition,
-            Kind.UNKNOWN_PARTITION);
-      }
-    }
-    return partitions;
   }
 
   /// Deletes a group without members, with its offsets.

@@ -85,7 +85,13 @@ final class RemoteFailures {
         cause.getClass() == KafkaException.class && cause.getCause() != null
             ? cause.getCause()
             : cause;
-    return new RemoteException(action + ": " + message(root), kind(root), cause);
+    // A user of the commands cannot set the producer's limit.
+    String message =
+        message(root)
+            .replace(
+                ", which is the value of the max.request.size configuration",
+                ", the most that a batch may have");
+    return new RemoteException(action + ": " + message, kind(root), cause);
   }
 
   static RemoteException needs(String action, AclOperation onTopic) {

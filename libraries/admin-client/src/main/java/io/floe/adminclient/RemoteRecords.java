@@ -108,6 +108,10 @@ public final class RemoteRecords implements ConsumedRecords {
     String group = options.group();
     if (group == null) {
       settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
+      if (options.isUntilEnd()) {
+        // A fetch that waits at the end of one partition delays the next one of another.
+        settings.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 20);
+      }
     } else {
       settings.put(ConsumerConfig.GROUP_ID_CONFIG, group);
       settings.put(ConsumerConfig.GROUP_PROTOCOL_CONFIG, "consumer");
@@ -190,8 +194,58 @@ public final class RemoteRecords implements ConsumedRecords {
     }
     if (isUntilEnd) {
       ends.putAll(latest);
+      lowerEnds(options.to());
       dropFinished();
     }
+  }
+
+  private void lowerEnds(@Nullable Start to) {
+    switch (to) {
+      case null -> {}
+      case Start.Latest _ -> {}
+      case Start.Earliest _ -> ends.clear();
+      case Start.Offset(long offset) -> ends.replaceAll((_, end) -> Math.min(end, offset));
+      case Start.Timestamp(long timestamp) -> {
+        Map<TopicPartition, Long> query = new HashMap<>(ends);
+        query.replaceAll((_, _) -> timestamp);
+        consumer
+            .offsetsForTimes(query)
+            .forEach(
+                (partition, place) -> {
+                  if (place != null) {
+                    ends.merge(partition, place.offset(), Math::min);
+                  }
+                });
+      }
+    }
+  }
+
+  /// The offsets from `from` to before `to`.
+  record Range(long from, long to) {}
+
+  /// What is left to read, by partition. Only without a group, and before the first record.
+  Map<TopicPartition, Range> ranges() {
+    Map<TopicPartition, Range> ranges = new HashMap<>();
+    ends.forEach(
+        (partition, end) -> ranges.put(partition, new Range(consumer.position(partition), end)));
+    return ranges;
+  }
+
+  /// Continues with these ranges and no other. Only without a group.
+  void read(Map<TopicPartition, Range> ranges) {
+    polled = Collections.emptyIterator();
+    ends.clear();
+    consumer.pause(consumer.assignment());
+    ranges.forEach(
+        (partition, range) -> {
+          consumer.seek(partition, range.from());
+          ends.put(partition, range.to());
+        });
+    consumer.resume(ranges.keySet());
+  }
+
+  boolean isStopped() {
+    return isClosed;
   }
 
   /// A consumer that reads committed learns only the last stable offsets.
@@ -373,6 +427,8 @@ public final class RemoteRecords implements ConsumedRecords {
   private void dropFinished() {
     if (!isInGroup) {
       ends.entrySet().removeIf(end -> consumer.position(end.getKey()) >= end.getValue());
+      consumer.pause(
+          consumer.assignment().stream().filter(each -> !ends.containsKey(each)).toList());
       return;
     }
     Set<TopicPartition> mine = consumer.assignment();

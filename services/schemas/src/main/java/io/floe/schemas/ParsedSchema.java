@@ -291,6 +291,11 @@ public final class ParsedSchema {
     return body.text().length() + referencedChars();
   }
 
+  /// See [SchemaBody#skeleton]. Errors: `SchemaRefusal`.
+  public String skeleton() {
+    return guarded(() -> body.skeleton().toString());
+  }
+
   /// A new reader of typed values, for one thread.
   public ShapeReader shapeReader() {
     return body.shapeReader();

@@ -1,5 +1,6 @@
 package io.floe.api.group;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -29,11 +30,16 @@ public record GroupDescription(
   /// A group's position in a partition. The start and end are null if its leader did not answer.
   ///
   /// @param memberId null in a share group, whose members share partitions
+  /// @param isStalled whether the committed offset is known not to have changed for [#STALL]
   public record PartitionLag(
       GroupPartition partition,
       @Nullable Long committedOffset,
       @Nullable Long startOffset,
       @Nullable Long endOffset,
       Lag lag,
-      @Nullable String memberId) {}
+      @Nullable String memberId,
+      boolean isStalled) {
+    /// Twelve times the interval of Kafka's automatic commits.
+    public static final Duration STALL = Duration.ofMinutes(1);
+  }
 }

@@ -230,6 +230,11 @@ public final class Admission {
     return check(topic, copyIfMarked(topic, batch));
   }
 
+  /// Checks a batch of a node's own transaction against the topic's [CopyRules].
+  public Result checkCopies(TopicRecord topic, ByteBuffer batch, FeatureLevel level) {
+    return check(CopyRules.withoutSizeLimits(topic), batch, level);
+  }
+
   /// The buffer to check in place of one that may be sent again; see [#checkRetained].
   public static ByteBuffer copyIfMarked(TopicRecord topic, ByteBuffer batch) {
     return TopicRules.isLogAppendTime(topic) && !needsRecompression(topic, batch)

@@ -58,7 +58,10 @@ public enum PeerService {
   HEALTH(30, true),
 
   /// A node passes producers' batches to their leader, and collects the results.
-  RELAY(31, false);
+  RELAY(31, false),
+
+  /// A node appends a batch of its own transaction on the leader of the partition.
+  OWN_APPENDS(32, false);
 
   private final int code;
   private final boolean isUrgent;

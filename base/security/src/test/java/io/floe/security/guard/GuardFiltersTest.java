@@ -97,7 +97,9 @@ class GuardFiltersTest {
             null,
             List.of(new GroupDescription.Member("m", null, "c", "h", new TreeSet<>(BOTH))),
             BOTH.stream()
-                .map(each -> new GroupDescription.PartitionLag(each, 1L, 0L, 1L, Lag.NONE, "m"))
+                .map(
+                    each ->
+                        new GroupDescription.PartitionLag(each, 1L, 0L, 1L, Lag.NONE, "m", false))
                 .toList()));
   }
 
@@ -177,7 +179,9 @@ class GuardFiltersTest {
             new GroupSummary("billing", GroupSummary.SHARE, "Empty", 0, new TreeMap<>()),
             null,
             List.of(),
-            List.of(new GroupDescription.PartitionLag(BOTH.get(1), null, 0L, 1L, Lag.NONE, null))));
+            List.of(
+                new GroupDescription.PartitionLag(
+                    BOTH.get(1), null, 0L, 1L, Lag.NONE, null, false))));
     node.allowOnly(READ, GROUP, TOPIC);
     List<OffsetReset> all = List.of(new OffsetReset(null, null, new OffsetReset.Earliest()));
 

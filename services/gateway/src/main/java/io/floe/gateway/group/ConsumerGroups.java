@@ -2,6 +2,7 @@ package io.floe.gateway.group;
 
 import io.floe.actors.log.LogService;
 import io.floe.api.admin.TopicSpec;
+import io.floe.api.group.GroupPartition;
 import io.floe.api.jobs.Jobs;
 import io.floe.api.log.Log;
 import io.floe.api.security.Access;
@@ -89,6 +90,7 @@ public final class ConsumerGroups implements AutoCloseable {
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private final NodeGroups groups;
   private final TransactionalOffsets transactional;
+  private final CommitProgress progress = new CommitProgress(System.nanoTime());
   private final GroupConfigs configs;
   private final WriterRequestHandler cursors;
   private final CursorMoves cursorMoves;
@@ -431,6 +433,21 @@ public final class ConsumerGroups implements AutoCloseable {
         .thenApply(
             committed -> {
               limits.committed(request.groupId(), committed);
+              long nowNanos = System.nanoTime();
+              known
+                  .topics()
+                  .forEach(
+                      topic ->
+                          topic
+                              .partitions()
+                              .forEach(
+                                  each ->
+                                      progress.committed(
+                                          known.groupId(),
+                                          topic.name(),
+                                          each.partitionIndex(),
+                                          each.committedOffset(),
+                                          nowNanos)));
               return response.merge(committed).build().data();
             });
   }
@@ -558,5 +575,18 @@ public final class ConsumerGroups implements AutoCloseable {
     service.shutdown();
     offsets.close();
     metrics.close();
+  }
+
+  CommitProgress progress() {
+    return progress;
+  }
+
+  /// See [CommitProgress#isStalled].
+  boolean isStalled(String groupId, GroupPartition partition) {
+    TopicRecord topic = log.metadata().topic(TopicNames.GROUP_OFFSETS);
+    OffsetsLog.Elected elected =
+        topic == null ? null : offsets.elected(partitionOf(groupId, topic));
+    return elected != null
+        && progress.isStalled(groupId, partition, elected.sinceNanos, System.nanoTime());
   }
 }

@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /// One measurement of the lag of some groups.
@@ -92,7 +93,7 @@ final class GroupLags {
         .reduce(Lag.NONE, Lag::plus);
   }
 
-  GroupDescription description(StoredGroup group) {
+  GroupDescription description(StoredGroup group, Predicate<GroupPartition> isStalled) {
     Roster roster = group.roster();
     ShareProgress share = group.share();
     Map<GroupPartition, String> owners = new HashMap<>();
@@ -115,7 +116,8 @@ final class GroupLags {
                 share == null
                     ? topic.lag(index, committed)
                     : share.lag(partition, committed, topic),
-                share == null ? owners.get(partition) : null));
+                share == null ? owners.get(partition) : null,
+                share == null && isStalled.test(partition)));
       }
     }
     return new GroupDescription(summary(group), roster.assignor(), roster.members(), partitions);

@@ -115,7 +115,8 @@ final class NodeGroupAdmin implements GroupAdmin {
     return run(
         state -> {
           StoredGroup group = existing(groupId, state);
-          return GroupLags.measure(List.of(group), state, leaders, LAG_BUDGET).description(group);
+          return GroupLags.measure(List.of(group), state, leaders, LAG_BUDGET)
+              .description(group, partition -> groups.isStalled(groupId, partition));
         });
   }
 

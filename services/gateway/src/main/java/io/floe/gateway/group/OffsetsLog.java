@@ -69,6 +69,8 @@ final class OffsetsLog implements PartitionWriter, CoordinatorLoader<Coordinator
     private final PartitionLog log;
     private final int epoch;
 
+    final long sinceNanos = System.nanoTime();
+
     Elected(PartitionLog log, int epoch) {
       this.log = log;
       this.epoch = epoch;

@@ -92,6 +92,23 @@ public final class TransactionalOffsets implements OffsetsParticipant {
         .thenApply(
             committed -> {
               groups.limits().committed(request.groupId(), committed);
+              long nowNanos = System.nanoTime();
+              known
+                  .topics()
+                  .forEach(
+                      topic ->
+                          topic
+                              .partitions()
+                              .forEach(
+                                  each ->
+                                      groups
+                                          .progress()
+                                          .committed(
+                                              known.groupId(),
+                                              topic.name(),
+                                              each.partitionIndex(),
+                                              each.committedOffset(),
+                                              nowNanos)));
               return response.merge(committed).build().data();
             });
   }

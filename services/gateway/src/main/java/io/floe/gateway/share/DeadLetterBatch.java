@@ -84,6 +84,8 @@ final class DeadLetterBatch {
     copiesBytes += record.recordSize();
     List<RecordHeader> headers =
         record.headers().stream()
+            // Those of an earlier letter would contradict this one's.
+            .filter(header -> !header.key().startsWith(PREFIX))
             .map(header -> new RecordHeader(header.key(), copyOf(header.value())))
             .toList();
     copies.add(

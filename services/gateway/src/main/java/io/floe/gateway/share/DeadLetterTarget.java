@@ -1,9 +1,8 @@
 package io.floe.gateway.share;
 
 import io.floe.api.log.Admission;
+import io.floe.api.log.CopyRules;
 import io.floe.model.batch.Compression;
-import io.floe.model.metadata.TableConfigs;
-import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
 import java.nio.ByteBuffer;
@@ -15,29 +14,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param allowsExcess whether every node takes a letter that exceeds the topic's size limits
 record DeadLetterTarget(TopicRecord topic, Admission admission, boolean allowsExcess) {
-
-  /// The topic as its leader sees it for dead letters: with only the limits of all topics.
-  static TopicRecord withoutSizeLimits(TopicRecord topic) {
-    String none = String.valueOf(Integer.MAX_VALUE);
-    TopicRecord unlimited = with(withoutValidation(topic), TopicConfigs.MAX_MESSAGE_BYTES, none);
-    return with(unlimited, TopicConfigs.MAX_DECOMPRESSED_MESSAGE_BYTES, none);
-  }
-
-  /// A record often becomes a dead letter because it breaks its schema.
-  private static TopicRecord withoutValidation(TopicRecord topic) {
-    return with(topic, TableConfigs.SCHEMA_VALIDATION, TableConfigs.OFF);
-  }
-
-  private static TopicRecord with(TopicRecord topic, TopicConfig config, String value) {
-    return new TopicRecord(
-        topic.id(),
-        topic.name(),
-        topic.replicationFactor(),
-        topic.configs().plus(config.name(), value),
-        topic.partitions(),
-        topic.version(),
-        topic.defaults());
-  }
 
   /// The topic's codec, or `preferred` if the topic leaves it to the producer.
   Compression codec(Compression preferred) {
@@ -61,7 +37,9 @@ record DeadLetterTarget(TopicRecord topic, Admission admission, boolean allowsEx
   /// Why the topic's leader would refuse a batch, or null.
   @Nullable String refusal(ByteBuffer batch, boolean mayExceed) {
     TopicRecord rules =
-        mayExceed && allowsExcess ? withoutSizeLimits(topic) : withoutValidation(topic);
+        mayExceed && allowsExcess
+            ? CopyRules.withoutSizeLimits(topic)
+            : CopyRules.withoutValidation(topic);
     return admission.checkRetained(rules, batch) instanceof Admission.Refused refused
         ? refused.message()
         : null;

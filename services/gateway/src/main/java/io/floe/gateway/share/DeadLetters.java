@@ -11,6 +11,7 @@ import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.TopicSpec;
 import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
+import io.floe.api.log.CopyRules;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.peer.LeaderCalls;
 import io.floe.api.peer.PeerCall;
@@ -215,7 +216,7 @@ final class DeadLetters {
       return CompletableFuture.completedFuture("its leader has changed");
     }
     CompletableFuture<String> response = new CompletableFuture<>();
-    switch (admission.check(DeadLetterTarget.withoutSizeLimits(topic), request.batch())) {
+    switch (admission.check(CopyRules.withoutSizeLimits(topic), request.batch())) {
       case Admission.Unconfirmed _ ->
           throw new IllegalStateException("a dead letter was validated");
       case Admission.Refused refused -> response.complete("refused: " + refused.message());

@@ -6,6 +6,7 @@ import io.floe.model.schema.SchemaState;
 import io.floe.model.schema.StoredSchema;
 import io.floe.schemas.ParsedSchema;
 import io.floe.schemas.RecordDecoder;
+import io.floe.schemas.RecordEncoder;
 import io.floe.schemas.Versions;
 import java.util.List;
 import java.util.UUID;
@@ -19,6 +20,11 @@ public final class ReadableSchemas {
 
   public static RecordDecoder decoder(Call call) {
     return new RecordDecoder(id -> schema(call, id), guid -> id(call, guid));
+  }
+
+  /// An encoder for the schema with this id. Errors: `SchemaRefusal`.
+  public static RecordEncoder encoder(Call call, int id) {
+    return new RecordEncoder(id, schema(call, id), null);
   }
 
   private static int id(Call call, UUID guid) {

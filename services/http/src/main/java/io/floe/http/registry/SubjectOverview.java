@@ -81,6 +81,13 @@ public final class SubjectOverview {
             "after",
             "limit"),
         Route.of("GET", SUBJECT, reader, Refusals.mapped(SubjectOverview::subject)),
+        Route.of("GET", SUBJECT + "/skeleton", reader, Refusals.mapped(SchemaEditing::skeleton)),
+        Route.of(
+            "POST",
+            SUBJECT + "/versions",
+            RegistryRoutes.subject(AclOperation.WRITE),
+            Refusals.mapped(SchemaEditing::register),
+            "dryRun"),
         Route.of(
             "GET",
             SUBJECT + "/versions/{version}",

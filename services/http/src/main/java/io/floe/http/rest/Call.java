@@ -13,6 +13,7 @@ import io.floe.model.security.AclOperation;
 import io.floe.model.security.QuotaKind;
 import io.floe.model.security.Resource;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +25,7 @@ public final class Call {
   private final ApiRequest request;
   private final Rule rule;
   private final Map<String, String> variables;
-  private final Map<String, String> query;
+  private final Map<String, List<String>> query;
   private final boolean isForwarded;
 
   Call(
@@ -32,7 +33,7 @@ public final class Call {
       ApiRequest request,
       Rule rule,
       Map<String, String> variables,
-      Map<String, String> query,
+      Map<String, List<String>> query,
       boolean isForwarded) {
     this.api = api;
     this.request = request;
@@ -40,6 +41,15 @@ public final class Call {
     this.variables = variables;
     this.query = query;
     this.isForwarded = isForwarded;
+  }
+
+  /// This request with the node's own rights, for state of which the client's right is already
+  /// checked, or which the response does not show.
+  public Call asMember() {
+    ApiRequest own =
+        new ApiRequest(
+            Caller.MEMBER, request.method(), request.target(), request.mediaType(), request.body());
+    return new Call(api, own, Rule.ANY_CALLER, variables, query, isForwarded);
   }
 
   public ApiRequest request() {
@@ -139,7 +149,12 @@ public final class Call {
   }
 
   public @Nullable String query(String name) {
-    return query.get(name);
+    return query.containsKey(name) ? query.get(name).getFirst() : null;
+  }
+
+  /// All values of a parameter that may be repeated.
+  public List<String> queries(String name) {
+    return query.getOrDefault(name, List.of());
   }
 
   public long queryNumber(String name, long min, long max, long absent) {
@@ -149,7 +164,7 @@ public final class Call {
 
   /// A parameter without a value is true, and an absent one false.
   public boolean queryFlag(String name) {
-    String text = query.getOrDefault(name, "false");
+    String text = Objects.requireNonNullElse(query(name), "false");
     return switch (text) {
       case "true", "" -> true;
       case "false" -> false;

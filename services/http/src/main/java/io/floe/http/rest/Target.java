@@ -4,27 +4,34 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// The decoded path segments and query parameters of a request.
-record Target(List<String> path, Map<String, String> query) {
+record Target(List<String> path, Map<String, List<String>> query) {
+  /// The conditions of a record filter. Any other parameter is refused if it is given twice.
+  private static final Set<String> REPEATABLE = Set.of("header", "field");
+
   /// Splits before it decodes, so that a name may contain `/` or `&`.
   static Target parse(String target) {
     String[] halves = target.split("\\?", 2);
     List<String> path =
         Arrays.stream(halves[0].split("/", -1)).skip(1).map(Target::decode).toList();
-    Map<String, String> query = new LinkedHashMap<>();
+    Map<String, List<String>> query = new LinkedHashMap<>();
     for (String pair : halves.length == 1 ? new String[0] : halves[1].split("&", -1)) {
       if (pair.isEmpty()) {
         continue;
       }
       String[] parts = pair.replace('+', ' ').split("=", 2);
       String name = decode(parts[0]);
-      if (query.put(name, parts.length == 1 ? "" : decode(parts[1])) != null) {
+      List<String> values = query.computeIfAbsent(name, _ -> new ArrayList<>());
+      values.add(parts.length == 1 ? "" : decode(parts[1]));
+      if (values.size() > 1 && !REPEATABLE.contains(name)) {
         throw Problem.invalid(name, "is given twice");
       }
     }

@@ -955,6 +955,10 @@ paths:
           in: query
           description: The `cursor` of the previous response.
           schema: {type: string}
+        - name: before
+          in: query
+          description: With `last`, the `older.before` of the previous response, to page backward.
+          schema: {type: string}
         - name: partitions
           in: query
           description: >-
@@ -968,6 +972,10 @@ paths:
         - $ref: "#/components/parameters/recordsTruncateBytes"
         - $ref: "#/components/parameters/recordsWaitMillis"
         - $ref: "#/components/parameters/recordsSearch"
+        - $ref: "#/components/parameters/recordsKey"
+        - $ref: "#/components/parameters/recordsHeader"
+        - $ref: "#/components/parameters/recordsField"
+        - $ref: "#/components/parameters/recordsIgnoreCase"
         - $ref: "#/components/parameters/recordsScanBytes"
         - $ref: "#/components/parameters/recordsDecode"
         - $ref: "#/components/parameters/recordsIsolation"
@@ -1013,6 +1021,31 @@ paths:
               schema: {$ref: "#/components/schemas/ProduceResult"}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/topics/{topic}/replay:
+    post:
+      tags: [Records]
+      operationId: replayDeadLetters
+      summary: Send dead letters back to their topics and partitions
+      description: >-
+        One request handles up to 1000 letters; repeat it with `cursor` until that is null. A letter
+        that any earlier replay has sent is left out. Needs feature level 12.
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - $ref: "#/components/parameters/recordsSearch"
+        - $ref: "#/components/parameters/recordsKey"
+        - $ref: "#/components/parameters/recordsHeader"
+        - $ref: "#/components/parameters/recordsField"
+        - $ref: "#/components/parameters/recordsIgnoreCase"
+        - {name: cursor, in: query, description: The `cursor` of the previous response., schema: {type: string}}
+        - $ref: "#/components/parameters/dryRun"
+      responses:
+        "200":
+          description: What this request has sent, or would.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ReplayStep"}
+        default: {$ref: "#/components/responses/Problem"}
+
   /v1/topics/{topic}/partitions/{partition}/records:
     get:
       tags: [Records]
@@ -1042,6 +1075,10 @@ paths:
         - $ref: "#/components/parameters/recordsTruncateBytes"
         - $ref: "#/components/parameters/recordsWaitMillis"
         - $ref: "#/components/parameters/recordsSearch"
+        - $ref: "#/components/parameters/recordsKey"
+        - $ref: "#/components/parameters/recordsHeader"
+        - $ref: "#/components/parameters/recordsField"
+        - $ref: "#/components/parameters/recordsIgnoreCase"
         - $ref: "#/components/parameters/recordsScanBytes"
         - $ref: "#/components/parameters/recordsDecode"
         - $ref: "#/components/parameters/recordsIsolation"
@@ -1198,6 +1235,22 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/GroupOffsetChanges"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/groups/{group}/obstacles:
+    parameters:
+      - $ref: "#/components/parameters/group"
+      - $ref: "#/components/parameters/groupId"
+    get:
+      tags: [Groups]
+      operationId: getGroupObstacles
+      summary: Find why a group does not advance, or is about to lose records
+      responses:
+        "200":
+          description: The causes that were found.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/GroupObstacles"}
         default: {$ref: "#/components/responses/Problem"}
 
   /v1/groups/{group}/offsets/reset:
@@ -1370,6 +1423,49 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Subject"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/subjects/{subject}/skeleton:
+    get:
+      tags: [Schemas]
+      operationId: getSubjectSkeleton
+      summary: Get a value of the latest version with a placeholder in each field
+      parameters:
+        - {name: subject, in: path, required: true, description: "The subject, percent-encoded.", schema: {type: string}}
+      responses:
+        "200":
+          description: The skeleton.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SchemaSkeleton"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/subjects/{subject}/versions:
+    post:
+      tags: [Schemas]
+      operationId: registerSchema
+      summary: Register a schema, or check its compatibility in a dry run
+      description: A schema with references is given as the body of a request to `/registry`.
+      parameters:
+        - {name: subject, in: path, required: true, description: "The subject, percent-encoded.", schema: {type: string}}
+        - $ref: "#/components/parameters/dryRun"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [format, schema]
+              additionalProperties: false
+              properties:
+                format: {type: string, enum: [AVRO, PROTOBUF, JSON]}
+                schema: {type: string}
+      responses:
+        "200":
+          description: The version, or the result of the check.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SchemaRegistration"}
         default: {$ref: "#/components/responses/Problem"}
 
   /v1/subjects/{subject}/versions/{version}:
@@ -2264,7 +2360,8 @@ components:
       in: query
       description: >-
         Return the newest records, this many or as many as fit in `maxBytes`, and continue at
-        the end. Cannot be combined with `limit` or `search`.
+        the end, or backward with `older`. Cannot be combined with `limit`. With a filter, it
+        searches backward, and cannot be combined with `waitMillis`.
       schema: {type: integer, minimum: 1, maximum: 1000}
     recordsTimestamp:
       name: timestamp
@@ -2292,8 +2389,9 @@ components:
       name: search
       in: query
       description: >-
-        Return only records with this text in their key, value or headers. Case matters. A
-        search stops after `scanBytes` or about a second; continue it until `atEnd`.
+        Return only records with this text in their key, value or headers. A record must also meet
+        `key`, `header` and `field`. A search with any of these stops after `scanBytes` or about a
+        second; continue it until `atEnd`, or backward while there is `older`.
       schema: {type: string, minLength: 1, maxLength: 256}
     recordsIsolation:
       name: isolation
@@ -2306,6 +2404,26 @@ components:
       name: decode
       in: query
       description: Also decode keys and values with their registered schemas, and search that JSON.
+      schema: {type: boolean, default: false}
+    recordsKey:
+      name: key
+      in: query
+      description: The whole key, or its decoded JSON. Case always matters.
+      schema: {type: string, maxLength: 1024}
+    recordsHeader:
+      name: header
+      in: query
+      description: "`NAME=VALUE`, or `NAME` for any value."
+      schema: {type: array, maxItems: 8, items: {type: string, maxLength: 1024}}
+    recordsField:
+      name: field
+      in: query
+      description: "`PATH=VALUE` in the JSON or decoded value, such as `items.sku=A7`, or `PATH` for any value."
+      schema: {type: array, maxItems: 8, items: {type: string, maxLength: 1024}}
+    recordsIgnoreCase:
+      name: ignoreCase
+      in: query
+      description: Applies to `search`, `header` and `field`.
       schema: {type: boolean, default: false}
     recordsScanBytes:
       name: scanBytes
@@ -3350,6 +3468,80 @@ components:
         scannedRecords: {type: integer, format: int64}
         scannedBytes: {type: integer, format: int64}
         skipped: {type: array, items: {$ref: "#/components/schemas/SkippedOffsets"}}
+        older: {$ref: "#/components/schemas/OlderRecords"}
+
+    OlderRecords:
+      description: Present after `last`, unless the read has reached the start of the log.
+      type: object
+      required: [before, remainingRecords]
+      properties:
+        before: {type: string, description: The parameter that continues backward.}
+        remainingRecords: {type: integer, format: int64, description: "Offsets before that, without gaps."}
+
+    ReplayStep:
+      type: object
+      required: [dryRun, targets, alreadyReplayed, skipped, problems, scannedRecords, cursor]
+      properties:
+        dryRun: {type: boolean}
+        targets:
+          type: array
+          items:
+            type: object
+            required: [topic, records, compacted]
+            properties:
+              topic: {type: string}
+              records: {type: integer, format: int64}
+              compacted: {type: boolean, description: The records replace newer ones with their keys.}
+        alreadyReplayed: {type: integer, format: int64}
+        skipped: {type: integer, format: int64, description: Letters that cannot be replayed.}
+        problems:
+          type: array
+          description: The first ten of them.
+          items:
+            type: object
+            required: [partition, offset, reason]
+            properties:
+              partition: {type: integer}
+              offset: {type: integer, format: int64}
+              reason: {type: string}
+        scannedRecords: {type: integer, format: int64}
+        cursor: {type: string, nullable: true}
+
+    GroupObstacles:
+      type: object
+      required: [group, obstacles]
+      properties:
+        group: {type: string}
+        obstacles:
+          type: array
+          items:
+            type: object
+            required: [kind, topic, partitions, message]
+            properties:
+              kind:
+                type: string
+                enum: [NO_LEADER, NO_MEMBER, OPEN_TRANSACTION, NOT_COMMITTING, RETENTION_NEAR, RECORDS_DELETED, UNCHECKED]
+              topic: {type: string}
+              partitions: {type: array, items: {type: integer}}
+              message: {type: string}
+
+    SchemaSkeleton:
+      type: object
+      required: [id, version, json]
+      properties:
+        id: {type: integer}
+        version: {type: integer}
+        json: {type: string}
+
+    SchemaRegistration:
+      type: object
+      required: [dryRun, incompatibilities, warnings, version, id]
+      properties:
+        dryRun: {type: boolean}
+        incompatibilities: {type: array, description: Why a registration would be refused., items: {type: string}}
+        warnings: {type: array, items: {type: string}}
+        version: {type: integer, nullable: true, description: Null in a dry run.}
+        id: {type: integer, nullable: true, description: Null in a dry run.}
 
     TopicRecords:
       type: object
@@ -3362,6 +3554,7 @@ components:
         scannedRecords: {type: integer, format: int64}
         scannedBytes: {type: integer, format: int64}
         skipped: {type: array, items: {$ref: "#/components/schemas/SkippedOffsets"}}
+        older: {$ref: "#/components/schemas/OlderRecords"}
         unavailable:
           type: array
           items:
@@ -3391,6 +3584,8 @@ components:
         keyEncoding: {$ref: "#/components/schemas/NewEncoding"}
         value: {description: Any JSON value.}
         valueEncoding: {$ref: "#/components/schemas/NewEncoding"}
+        keySchemaId: {type: integer, minimum: 1, description: "Read the key as JSON, and encode it with this schema."}
+        valueSchemaId: {type: integer, minimum: 1, description: The same for the value. Of Protobuf it takes the first message.}
         headers:
           type: array
           items:
@@ -3419,6 +3614,7 @@ components:
           type: array
           description: In the order of the request.
           items: {$ref: "#/components/schemas/ProducedRecord"}
+        warnings: {type: array, description: Present if a timestamp is beyond the retention., items: {type: string}}
 
     ProducedRecord:
       type: object
@@ -3663,8 +3859,12 @@ components:
       properties:
         to:
           type: string
-          enum: [earliest, latest, timestamp, offset, shift]
-          description: The last three need the field of the same name.
+          enum: [earliest, latest, timestamp, offset, shift, group, file]
+          description: All but the first two need the field of the same name.
+        group: {type: string, description: The group whose offsets are copied.}
+        file:
+          type: string
+          description: Lines of `TOPIC,PARTITION,OFFSET`, or the output of `floe group describe --json`.
         timestamp:
           type: integer
           format: int64

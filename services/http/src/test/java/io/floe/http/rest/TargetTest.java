@@ -14,7 +14,16 @@ class TargetTest {
         Target.parse("/v1/a%2Fb/c+d/%C3%A9%F0%9F%98%80/?x=1%262+3&flag&&y=a=b?&%EF%BF%BD=%2B");
     assertThat(target.path()).containsExactly("v1", "a/b", "c+d", "é😀", "");
     assertThat(target.query())
-        .isEqualTo(Map.of("x", "1&2 3", "flag", "", "y", "a=b?", "\uFFFD", "+"));
+        .isEqualTo(
+            Map.of(
+                "x",
+                List.of("1&2 3"),
+                "flag",
+                List.of(""),
+                "y",
+                List.of("a=b?"),
+                "\uFFFD",
+                List.of("+")));
   }
 
   @Test

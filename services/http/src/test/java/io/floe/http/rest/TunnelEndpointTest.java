@@ -90,7 +90,10 @@ final class TunnelEndpointTest {
         .filteredOn(
             route ->
                 diagnostics.contains(route)
-                    || route.template().matches("/peer/.*|/v1/session.*|.*/records(/.*)?"))
+                    || route.template().matches("/peer/.*|/v1/session.*")
+                    // A deletion carries no record.
+                    || (route.template().matches(".*/records(/.*)?")
+                        && !route.method().equals("DELETE")))
         .hasSizeGreaterThan(20)
         .allSatisfy(route -> assertThatThrownBy(route::onKafka).hasMessageContaining(name(route)));
   }

@@ -205,6 +205,9 @@ class BadRequestsTest {
   }
 
   private static List<String> wrongTexts(JsonNode schema) {
+    if (schema.path("type").asText().equals("array")) {
+      return List.of("=x");
+    }
     List<String> wrong = new ArrayList<>();
     if (schema.has("enum") || !schema.path("type").asText().equals("string")) {
       wrong.addAll(List.of("x", "1.5", "99999999999999999999"));

@@ -175,4 +175,9 @@ public final class AvroBody implements SchemaBody {
   public Encoder encoder(@Nullable String message) {
     return value -> AvroEncoder.encode(schema, value);
   }
+
+  @Override
+  public JsonNode skeleton() {
+    return new AvroSkeleton().of(schema);
+  }
 }

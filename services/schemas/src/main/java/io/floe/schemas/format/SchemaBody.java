@@ -45,6 +45,10 @@ public interface SchemaBody {
   /// Errors: [InvalidValue], also if bytes are left over.
   void decode(byte[] payload, JsonGenerator out) throws IOException;
 
+  /// A value for [#encoder] with a placeholder in each field, for a person to fill in. A constraint
+  /// such as a pattern may refuse a placeholder.
+  JsonNode skeleton();
+
   /// A new reader of typed values.
   ShapeReader shapeReader();
 

@@ -102,4 +102,9 @@ public final class JsonSchemaBody implements SchemaBody {
       return JsonText.bytes(value);
     };
   }
+
+  @Override
+  public JsonNode skeleton() {
+    return new JsonSkeleton().of(document.root());
+  }
 }

@@ -130,7 +130,7 @@ final class ProtoRecords {
     return "";
   }
 
-  private Descriptor find(@Nullable String name) {
+  Descriptor find(@Nullable String name) {
     List<Descriptor> all =
         ProtoImports.messages(file).stream()
             .filter(each -> !each.getOptions().getMapEntry())

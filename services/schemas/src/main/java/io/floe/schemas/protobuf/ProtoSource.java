@@ -31,7 +31,14 @@ final class ProtoSource {
         case '/' -> skipComment();
         case '{', '[', '<' -> depth++;
         case '}', ']', '>' -> depth = Math.max(0, depth - 1);
-        default -> {}
+        default -> {
+          if (next > '~'
+              && (Character.isSpaceChar(next) || Character.getType(next) == Character.FORMAT)) {
+            throw Messages.invalid(
+                "line %d has the invisible character U+%04X; replace it with a space"
+                    .formatted(text.substring(0, at).lines().count(), (int) next));
+          }
+        }
       }
       if (depth > FormatLimits.PROTOBUF_DEPTH_MAX) {
         throw Messages.invalid(

@@ -1,6 +1,7 @@
 package io.floe.schemas.protobuf;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
@@ -233,5 +234,10 @@ public final class ProtobufBody implements SchemaBody {
   @Override
   public Encoder encoder(@Nullable String message) {
     return records.encoder(message);
+  }
+
+  @Override
+  public JsonNode skeleton() {
+    return new ProtoSkeleton().of(records.find(null));
   }
 }

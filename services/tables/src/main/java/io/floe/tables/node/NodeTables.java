@@ -11,7 +11,7 @@ import io.floe.api.table.Tables;
 import io.floe.model.NodeId;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
-import io.floe.model.security.SecurityRules;
+import io.floe.model.metadata.TopicNames;
 import io.floe.model.table.TableChange;
 import io.floe.model.table.TableRecord;
 import io.floe.tables.host.TableFailures;
@@ -195,7 +195,10 @@ record NodeTables(NodeHost host, Supplier<TableContext> context, Verifications v
 
   private static TableException unknown(String name) {
     return new TableException(
-        TableException.Reason.UNKNOWN_TABLE, "there is no table " + SecurityRules.quoted(name));
+        TableException.Reason.UNKNOWN_TABLE,
+        TopicNames.problem(name) == null
+            ? "there is no table '" + name + "'"
+            : "there is no such table; a table has the name of its topic");
   }
 
   private static TableException conflict(String message) {

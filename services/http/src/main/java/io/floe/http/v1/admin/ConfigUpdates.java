@@ -2,9 +2,12 @@ package io.floe.http.v1.admin;
 
 import io.floe.api.admin.ConfigUpdate;
 import io.floe.http.rest.JsonBody;
+import io.floe.model.units.Durations;
+import io.floe.model.units.Sizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 
 /// The field `configs` of a change: values by name, where null restores a default.
 public final class ConfigUpdates {
@@ -17,9 +20,21 @@ public final class ConfigUpdates {
           .entries()
           .forEach(
               (name, value) ->
-                  updates.add(new ConfigUpdate(name, value.isPresent() ? value.string() : null)));
+                  updates.add(
+                      new ConfigUpdate(
+                          name, value.isPresent() ? withoutUnit(name, value.string()) : null)));
     }
     return updates;
+  }
+
+  /// A duration or size with a unit, such as `3d` or `1GiB`, as the number that the setting stores.
+  /// Any other value stays as it is.
+  static String withoutUnit(String name, String value) {
+    OptionalLong number =
+        name.endsWith(".ms")
+            ? Durations.parseMillis(value)
+            : name.endsWith(".bytes") ? Sizes.parseBytes(value) : OptionalLong.empty();
+    return number.isPresent() ? Long.toString(number.getAsLong()) : value;
   }
 
   /// One phrase for each update, such as `retention.ms to 1000`.

@@ -105,7 +105,8 @@ final class TopicDefaultRoutes {
         .entries()
         .forEach(
             (given, value) -> {
-              String text = value.isPresent() ? value.string() : null;
+              String text =
+                  value.isPresent() ? ConfigUpdates.withoutUnit(given, value.string()) : null;
               String name = TopicDefaultNames.brokerName(given);
               String problem =
                   values.containsKey(name)

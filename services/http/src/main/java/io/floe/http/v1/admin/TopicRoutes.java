@@ -169,7 +169,10 @@ final class TopicRoutes {
     String name = body.get("name").string();
     Map<String, String> configs = new HashMap<>();
     if (body.get("configs").isPresent()) {
-      body.get("configs").entries().forEach((key, value) -> configs.put(key, value.string()));
+      body.get("configs")
+          .entries()
+          .forEach(
+              (key, value) -> configs.put(key, ConfigUpdates.withoutUnit(key, value.string())));
     }
     JsonBody count = body.get("partitions");
     int partitions = count.isPresent() ? count.integer(1, MetadataLimits.TOPIC_PARTITIONS_MAX) : 1;

@@ -60,6 +60,7 @@ public final class GroupRoutes {
             "limit"),
         GroupList.SHARE.route(),
         Route.of("GET", GROUP, onGroup(DESCRIBE), GroupRoutes::describe, "id"),
+        Route.of("GET", GROUP + "/obstacles", onGroup(DESCRIBE), GroupRoutes::obstacles, "id"),
         Route.of("DELETE", GROUP, onGroup(DELETE), GroupRoutes::delete, "id", "dryRun"),
         Route.of(
             "GET",
@@ -115,6 +116,10 @@ public final class GroupRoutes {
                 description(call, admin, id),
                 call.self(),
                 AuthorizedOperations.of(call.access(), call.caller(), Resource.group(id))));
+  }
+
+  private static ApiResponse obstacles(Call call) {
+    return onCoordinator(call, (admin, id) -> Obstacles.of(call, description(call, admin, id)));
   }
 
   private static ApiResponse offsets(Call call) {

@@ -6,21 +6,17 @@ import io.floe.http.rest.Await;
 import io.floe.http.rest.Call;
 import io.floe.http.rest.PeerOperation;
 import io.floe.http.rest.Problem;
-import io.floe.model.batch.Compression;
-import io.floe.model.batch.RecordCursor;
-import io.floe.model.metadata.ForcedGap;
 import io.floe.model.metadata.OffsetGaps;
 import io.floe.model.metadata.PartitionRecord;
-import io.floe.schemas.Decoded;
 import io.floe.schemas.RecordDecoder;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +29,10 @@ final class LeaderRead {
   static final PeerOperation<Request, Response> OPERATION =
       new PeerOperation<>("read", Request.class, Response.class, LeaderRead::answer);
 
+  /// The same under a name that older nodes refuse, since they would ignore the filter.
+  static final PeerOperation<Request, Response> FILTERED =
+      new PeerOperation<>("read-filtered", Request.class, Response.class, LeaderRead::answer);
+
   static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   /// A search is expected to run out of time, and its client shows progress.
@@ -41,15 +41,8 @@ final class LeaderRead {
   private static final Duration READ_TIME = Duration.ofSeconds(10);
   private static final int SKIPPED_MAX = 1_000;
 
-  /// The offsets that a backward read tries first. It quadruples them while it needs more.
-  private static final int WINDOW_MIN = 8;
-
-  /// Windows that grew over compacted offsets must not take in a dense log before them.
-  private static final int WINDOW_MAX = 1 << 15;
-
   private final ReadOptions options;
-  private final @Nullable TextSearch search;
-  private final @Nullable RecordDecoder decoder;
+  private final RecordPicker picker;
   private final Selection selection;
   private final long deadlineNanos;
   private long scannedBytes;
@@ -65,6 +58,7 @@ final class LeaderRead {
   /// What was read from one partition.
   ///
   /// @param lastStableOffset null unless it was read committed
+  /// @param older null after a forward read, and from a leader of 0.4.0 or earlier
   record Result(
       int partition,
       @Nullable String failure,
@@ -75,11 +69,13 @@ final class LeaderRead {
       long scannedRecords,
       long scannedBytes,
       List<RecordCopy> records,
-      List<Skipped> skipped)
+      List<Skipped> skipped,
+      @Nullable Older older)
       implements Leaders.Answer {
 
     static Result failed(int partition, Problem cause) {
-      return new Result(partition, cause.getMessage(), 0, 0, null, 0, 0, 0, List.of(), List.of());
+      return new Result(
+          partition, cause.getMessage(), 0, 0, null, 0, 0, 0, List.of(), List.of(), null);
     }
 
     /// The offset up to which the partition can be read.
@@ -100,9 +96,26 @@ final class LeaderRead {
           scannedRecords,
           scannedBytes,
           kept,
-          Skipped.before(next, skipped));
+          Skipped.before(next, skipped),
+          older == null
+              ? null
+              : new Older(selection.beforeOffset(partition, older.before), older.rank));
+    }
+
+    /// Where a backward read continues.
+    long before() {
+      return older != null
+          ? older.before
+          : records.isEmpty() ? nextOffset : records.getFirst().offset();
     }
   }
+
+  /// What a backward read has not returned.
+  ///
+  /// @param before the offset at which that ends
+  /// @param rank the highest that a record can have which was not scanned; null if there is none,
+  ///   or it is unknown
+  record Older(long before, @Nullable Long rank) {}
 
   /// A partition with the offsets between which it is read.
   ///
@@ -110,9 +123,8 @@ final class LeaderRead {
   record Range(PartitionLog log, OffsetGaps gaps, long from, long to, long end) {}
 
   private LeaderRead(ReadOptions options, @Nullable RecordDecoder decoder, Duration time) {
-    this.decoder = decoder;
     this.options = options;
-    this.search = options.search() == null ? null : new TextSearch(options.search());
+    this.picker = new RecordPicker(options, decoder);
     this.selection = new Selection(options);
     this.deadlineNanos = System.nanoTime() + time.toNanos();
   }
@@ -134,7 +146,8 @@ final class LeaderRead {
                 }
               }
             });
-    RecordDecoder decoder = request.options().decodes() ? ReadableSchemas.decoder(call) : null;
+    RecordDecoder decoder =
+        request.options().filtersDecoded() ? ReadableSchemas.decoder(call) : null;
     results.addAll(read(ranges, request.options(), decoder));
     return new Response(results);
   }
@@ -147,7 +160,8 @@ final class LeaderRead {
           start.kind() == Start.Kind.OFFSET
               ? Math.min(end, Math.max(logStart, start.value()))
               : end;
-      return new Range(log, gaps, Math.max(logStart, gaps.shift(to, -options.limit())), to, end);
+      long from = options.filter() == null ? gaps.shift(to, -options.limit()) : logStart;
+      return new Range(log, gaps, Math.max(logStart, from), to, end);
     }
     long highWatermark = log.highWatermark();
     long from =
@@ -171,18 +185,12 @@ final class LeaderRead {
   static List<Result> read(
       List<Range> ranges, ReadOptions options, @Nullable RecordDecoder decoder) {
     LeaderRead read =
-        new LeaderRead(options, decoder, options.search() == null ? READ_TIME : SEARCH_TIME);
+        new LeaderRead(options, decoder, options.filter() == null ? READ_TIME : SEARCH_TIME);
     // With a fixed order, a busy partition could use up the limits of every request.
     List<Range> shuffled = new ArrayList<>(ranges);
     Collections.shuffle(shuffled);
-    List<Result> results = new ArrayList<>();
-    for (Range range : shuffled) {
-      try {
-        results.add(read.read(range, results.isEmpty()));
-      } catch (Problem problem) {
-        results.add(Result.failed(range.log().id().index(), problem));
-      }
-    }
+    List<Result> results =
+        options.isBackward() ? read.readBackward(shuffled) : read.readForward(shuffled);
     Map<Integer, List<RecordCopy>> kept =
         read.selection.records().stream().collect(Collectors.groupingBy(RecordCopy::partition));
     return results.stream()
@@ -190,23 +198,76 @@ final class LeaderRead {
         .toList();
   }
 
-  private Result read(Range range, boolean isFirst) {
-    PartitionScanner scanner =
-        new PartitionScanner(
-            range.log(),
-            options.isCommitted(),
-            deadlineNanos,
-            options.scanBytes() - scannedBytes,
-            SKIPPED_MAX - skippedCount);
-    long next;
-    if (options.isBackward()) {
-      readBackward(scanner, range);
-      next = range.to();
-    } else {
-      next = isFirst || isWithinLimits() ? readForward(scanner, range) : range.from();
+  private List<Result> readForward(List<Range> ranges) {
+    List<Result> results = new ArrayList<>();
+    for (Range range : ranges) {
+      PartitionScanner scanner =
+          new PartitionScanner(
+              range.log(),
+              options.isCommitted(),
+              deadlineNanos,
+              options.scanBytes() - scannedBytes,
+              SKIPPED_MAX - skippedCount);
+      try {
+        long next =
+            results.isEmpty() || isWithinLimits() ? readForward(scanner, range) : range.from();
+        scannedBytes += scanner.scannedBytes();
+        skippedCount += scanner.skipped().size();
+        results.add(result(range, scanner, next, null));
+      } catch (Problem problem) {
+        results.add(Result.failed(range.log().id().index(), problem));
+      }
     }
-    scannedBytes += scanner.scannedBytes();
-    skippedCount += scanner.skipped().size();
+    return results;
+  }
+
+  /// Always continues the partition that may have the newest record, so that a search which stops
+  /// at its limits has reached about the same time in all of them.
+  private List<Result> readBackward(List<Range> ranges) {
+    long lastNanos = System.nanoTime() + READ_TIME.toNanos();
+    Queue<BackwardScan> scans =
+        new PriorityQueue<>(Comparator.comparingLong(BackwardScan::rank).reversed());
+    for (Range range : ranges) {
+      PartitionScanner scanner =
+          new PartitionScanner(
+              range.log(), options.isCommitted(), lastNanos, Long.MAX_VALUE, SKIPPED_MAX);
+      scans.add(new BackwardScan(range, scanner, options, picker, lastNanos));
+    }
+    List<Result> results = new ArrayList<>();
+    boolean hasStepped = false;
+    for (BackwardScan scan = scans.poll(); scan != null; scan = scans.poll()) {
+      try {
+        if (!scan.isDone() && (!hasStepped || isWithinLimits())) {
+          hasStepped = true;
+          step(scan);
+          scans.add(scan);
+        } else if (!scan.isDone() && options.filter() == null) {
+          throw Problem.unavailable("its last records were not read in time");
+        } else {
+          boolean hasRank = !scan.isDone() && scan.rank() < Long.MAX_VALUE;
+          results.add(
+              result(
+                  scan.range(),
+                  scan.scanner(),
+                  scan.range().to(),
+                  new Older(scan.end(), hasRank ? Long.valueOf(scan.rank()) : null)));
+        }
+      } catch (Problem problem) {
+        results.add(Result.failed(scan.range().log().id().index(), problem));
+      }
+    }
+    return results;
+  }
+
+  private void step(BackwardScan scan) {
+    long bytesBefore = scan.scanner().scannedBytes();
+    int skippedBefore = scan.scanner().skipped().size();
+    scan.step(selection);
+    scannedBytes += scan.scanner().scannedBytes() - bytesBefore;
+    skippedCount += scan.scanner().skipped().size() - skippedBefore;
+  }
+
+  private Result result(Range range, PartitionScanner scanner, long next, @Nullable Older older) {
     return new Result(
         range.log().id().index(),
         null,
@@ -217,7 +278,8 @@ final class LeaderRead {
         scanner.scannedRecords(),
         scanner.scannedBytes(),
         List.of(),
-        scanner.skipped());
+        scanner.skipped(),
+        older);
   }
 
   private boolean isWithinLimits() {
@@ -234,14 +296,12 @@ final class LeaderRead {
           range.from(),
           range.to(),
           (record, compression) -> {
-            DecodedField.Pair decoded = decode(record);
-            if (search != null && !search.matches(record) && !search.matches(decoded)) {
-              return hasTimeToDecode();
+            RecordCopy copy = picker.pick(partition, record, compression);
+            if (copy == null) {
+              return picker.hasTime(deadlineNanos);
             }
             rank = Math.max(rank, record.timestamp());
-            return selection.offer(
-                    RecordCopy.of(partition, record, compression, decoded, options).withRank(rank))
-                && hasTimeToDecode();
+            return selection.offer(copy.withRank(rank)) && picker.hasTime(deadlineNanos);
           });
     } catch (Problem problem) {
       // The records before the fault are returned, and the next request reports it.
@@ -250,87 +310,5 @@ final class LeaderRead {
       }
     }
     return scanner.nextOffset();
-  }
-
-  private DecodedField.Pair decode(RecordCursor record) {
-    if (decoder == null) {
-      return DecodedField.Pair.NONE;
-    }
-    SchemaHeaders headers = new SchemaHeaders();
-    record.visitHeaders(headers);
-    ByteBuffer key = record.key();
-    Decoded decodedKey = key == null ? null : decoder.decode(key, headers.ofKey);
-    ByteBuffer value = record.value();
-    return new DecodedField.Pair(
-        decodedKey, value == null ? null : decoder.decode(value, headers.ofValue));
-  }
-
-  /// The scanner checks its deadline between batches, but decoding one batch can take long.
-  private boolean hasTimeToDecode() {
-    return decoder == null || System.nanoTime() - deadlineNanos < 0;
-  }
-
-  /// A log can only be scanned forward, so this scans growing windows from the end. It passes a gap
-  /// in one step.
-  private void readBackward(PartitionScanner scanner, Range range) {
-    rank = Long.MAX_VALUE;
-    long end = range.to();
-    long lowest = range.from();
-    long size = WINDOW_MIN;
-    while (end > lowest) {
-      ForcedGap gap = range.gaps().lastBelow(end);
-      if (gap != null && gap.toOffset() >= end) {
-        long before = Math.max(lowest, gap.fromOffset());
-        scanner.noteGap(before, end);
-        end = before;
-        continue;
-      }
-      long from = Math.max(Math.max(lowest, gap == null ? 0 : gap.toOffset()), end - size);
-      size = Math.min(size * 4, WINDOW_MAX);
-      if (scanner.hasMissingRecords()) {
-        // One compacted batch can cover a billion offsets.
-        from = Math.max(lowest, scanner.batchStart(from));
-      }
-      Window window = new Window(range.log().id().index());
-      if (isWithinLimits()) {
-        scanner.scan(from, end, window);
-      }
-      if (scanner.nextOffset() < end || !isWithinLimits()) {
-        throw Problem.unavailable("its last records were not read in time");
-      }
-      for (RecordCopy record : window.records.reversed()) {
-        rank = Math.min(rank, record.timestamp());
-        if (!selection.offer(record.withRank(rank))) {
-          return;
-        }
-      }
-      end = from;
-      if (scanner.hasMissingRecords()) {
-        // The range assumed a record at each offset.
-        lowest = range.log().logStartOffset();
-      }
-    }
-  }
-
-  /// The last records of a scan: those that fit in a response, and the one before them, at which
-  /// the selection ends.
-  private final class Window implements PartitionScanner.Visitor {
-    private final int partition;
-    private final Deque<RecordCopy> records = new ArrayDeque<>();
-    private long weightBytes;
-
-    Window(int partition) {
-      this.partition = partition;
-    }
-
-    @Override
-    public boolean visit(RecordCursor record, Compression compression) {
-      records.add(RecordCopy.of(partition, record, compression, decode(record), options));
-      weightBytes += records.getLast().weightBytes();
-      while (weightBytes - records.getFirst().weightBytes() > options.maxBytes()) {
-        weightBytes -= records.removeFirst().weightBytes();
-      }
-      return hasTimeToDecode();
-    }
   }
 }

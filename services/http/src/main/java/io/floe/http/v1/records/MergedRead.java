@@ -25,6 +25,7 @@ final class MergedRead {
   private final TopicRecord topic;
   private final Duration retryTime;
   private final SortedMap<Integer, Start> positions;
+  private final SortedMap<Integer, Start> olderPositions = new TreeMap<>();
   private final List<Skipped> skipped = new ArrayList<>();
   private Leaders.Result<LeaderRead.Result> latest =
       new Leaders.Result<>(new TreeMap<>(), new TreeMap<>());
@@ -66,7 +67,7 @@ final class MergedRead {
     // A search costs what it scans, however little it finds.
     call.charge(
         QuotaKind.FETCH_BYTES,
-        options.search() == null
+        options.filter() == null
             ? records.stream().mapToLong(RecordCopy::weightBytes).sum()
             : scannedBytes);
   }
@@ -74,7 +75,7 @@ final class MergedRead {
   private boolean isWaiting(ReadOptions options) {
     return records.isEmpty()
         && skipped.isEmpty()
-        && (options.search() == null
+        && (options.filter() == null
             || (remainingRecords() == 0 && scannedBytes < options.scanBytes()));
   }
 
@@ -92,13 +93,32 @@ final class MergedRead {
               ReadOptions share = options.withScanBytes(Math.max(1, scanBytesEach * led.size()));
               LeaderRead.Request request =
                   new LeaderRead.Request(topic.id().value(), starts, share);
+              var operation = options.needsFilters() ? LeaderRead.FILTERED : LeaderRead.OPERATION;
               return ReadSlots.SHARED
-                  .start(() -> LeaderRead.OPERATION.send(call, leader, request, LeaderRead.TIMEOUT))
+                  .start(() -> operation.send(call, leader, request, LeaderRead.TIMEOUT))
                   .thenApply(LeaderRead.Response::partitions);
             });
     Selection selection = new Selection(options);
-    latest.answers().values().forEach(result -> result.records().forEach(selection::offer));
+    long horizon = horizon();
+    for (LeaderRead.Result result : latest.answers().values()) {
+      for (RecordCopy record : result.records()) {
+        if (record.rank() < horizon) {
+          selection.drop(record);
+        } else {
+          selection.offer(record);
+        }
+      }
+    }
     records = selection.records();
+    if (options.isBackward()) {
+      olderPositions.putAll(positions);
+      latest
+          .answers()
+          .forEach(
+              (partition, result) ->
+                  olderPositions.put(
+                      partition, Start.offset(selection.beforeOffset(partition, result.before()))));
+    }
     latest.answers().replaceAll((_, result) -> result.within(selection, List.of()));
     for (LeaderRead.Result result : latest.answers().values()) {
       positions.put(result.partition(), Start.offset(result.nextOffset()));
@@ -106,6 +126,46 @@ final class MergedRead {
       scannedRecords += result.scannedRecords();
       scannedBytes += result.scannedBytes();
     }
+  }
+
+  /// The rank down to which a backward search has scanned every partition. A record below it must
+  /// wait, because a newer one may still be found.
+  private long horizon() {
+    long horizon = Long.MIN_VALUE;
+    for (LeaderRead.Result result : latest.answers().values()) {
+      LeaderRead.Older older = result.older();
+      if (older != null && older.rank() != null) {
+        horizon = Math.max(horizon, older.rank());
+      }
+    }
+    return horizon;
+  }
+
+  List<RecordCopy> records() {
+    return records;
+  }
+
+  /// Where each partition continues backward. One that has not answered yet continues at its end.
+  SortedMap<Integer, Start> olderPositions() {
+    olderPositions.replaceAll(
+        (_, start) -> start.equals(Start.LATEST) ? Start.timestamp(0) : start);
+    return olderPositions;
+  }
+
+  /// The offsets that a backward read has yet to pass.
+  long olderRecords() {
+    return latest.answers().values().stream()
+        .mapToLong(
+            result -> {
+              Start before = olderPositions.get(result.partition());
+              return before == null
+                      || before.kind() != Start.Kind.OFFSET
+                      || before.value() <= result.logStartOffset()
+                  ? 0
+                  : OffsetGaps.of(topic.partition(result.partition()))
+                      .count(result.logStartOffset(), before.value());
+            })
+        .sum();
   }
 
   List<Map<String, @Nullable Object>> items() {

@@ -1,5 +1,6 @@
 package io.floe.http.v1.records;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.floe.api.log.Admission;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.RegistryView;
@@ -15,10 +16,12 @@ import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchValidation;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordValidation;
+import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.mirror.MirrorTopic;
 import io.floe.model.security.QuotaKind;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -47,7 +50,8 @@ final class Produce {
       String outcome,
       @Nullable String detail) {}
 
-  record Response(List<Produced> records) {}
+  record Response(
+      List<Produced> records, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings) {}
 
   static ApiResponse produce(Call call) {
     TopicRecord topic = call.topic();
@@ -99,7 +103,26 @@ final class Produce {
         .forEach(
             (partition, cause) ->
                 results.put(partition, LeaderAppend.Result.of(partition, Outcome.REFUSED, cause)));
-    return response(records, indexes, results.values());
+    return response(records, indexes, results.values(), warnings(call, topic, records));
+  }
+
+  /// Names the first record whose timestamp has passed the topic's retention already.
+  private static List<String> warnings(Call call, TopicRecord topic, List<NewRecord> records) {
+    long retentionMillis = topic.number(TopicConfigs.RETENTION_MS);
+    if (retentionMillis < 0
+        || !topic.allowsDeletion()
+        || topic.config(TopicConfigs.MESSAGE_TIMESTAMP_TYPE).equals(TopicConfigs.LOG_APPEND_TIME)) {
+      return List.of();
+    }
+    long oldestMillis = call.node().log().clock().now().earliestMillis() - retentionMillis;
+    return IntStream.range(0, records.size())
+        .filter(i -> records.get(i).timestamp() < oldestMillis)
+        .limit(1)
+        .mapToObj(
+            i ->
+                "records[%d] is of %s, which is beyond the topic's retention, so it may be deleted at once; timestamps are in milliseconds"
+                    .formatted(i, Instant.ofEpochMilli(records.get(i).timestamp())))
+        .toList();
   }
 
   /// The indexes of each partition's records.
@@ -178,7 +201,8 @@ final class Produce {
   static ApiResponse response(
       List<NewRecord> records,
       Map<Integer, List<Integer>> indexes,
-      Collection<LeaderAppend.Result> results) {
+      Collection<LeaderAppend.Result> results,
+      List<String> warnings) {
     Produced[] produced = new Produced[records.size()];
     for (LeaderAppend.Result result : results) {
       List<Integer> members = Objects.requireNonNull(indexes.get(result.partition()));
@@ -192,7 +216,7 @@ final class Produce {
             .sorted(Comparator.comparing(result -> result.outcome() != Outcome.UNKNOWN))
             .toList();
     if (failed.isEmpty()) {
-      return ApiResponse.ok(new Response(List.of(produced)));
+      return ApiResponse.ok(new Response(List.of(produced), warnings));
     }
     LeaderAppend.Result first = failed.getFirst();
     String cause = "partition " + first.partition() + ": " + first.detail();

@@ -1,15 +1,21 @@
 package io.floe.http.v1.records;
 
+import io.floe.http.registry.ReadableSchemas;
 import io.floe.http.rest.Call;
 import io.floe.http.rest.Json;
 import io.floe.http.rest.JsonBody;
 import io.floe.http.rest.Problem;
 import io.floe.model.batch.RecordHeader;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.schema.SchemaRefusal;
+import io.floe.schemas.RecordEncoder;
+import io.floe.schemas.format.InvalidValue;
+import io.floe.schemas.format.JsonText;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -20,6 +26,8 @@ final class ProduceBody {
   private static final int RECORDS_MAX = 10_000;
   private static final int HEADERS_MAX = 1_000;
 
+  private final Call call;
+  private final Map<Integer, RecordEncoder> encoders = new HashMap<>();
   private final byte[] body;
   private final int lastPartition;
   private final long nowMillis;
@@ -27,8 +35,9 @@ final class ProduceBody {
   /// The text of each key and value by its JSON pointer; null until one is needed.
   private @Nullable Map<String, byte[]> sources;
 
-  private ProduceBody(byte[] body, TopicRecord topic, long nowMillis) {
-    this.body = body;
+  private ProduceBody(Call call, TopicRecord topic, long nowMillis) {
+    this.call = call;
+    this.body = call.request().body();
     this.nowMillis = nowMillis;
     this.lastPartition = topic.partitions().size() - 1;
   }
@@ -39,11 +48,11 @@ final class ProduceBody {
 
   static List<NewRecord> parse(Call call, TopicRecord topic) {
     long nowMillis = call.node().log().clock().now().latestMillis();
-    ProduceBody parser = new ProduceBody(call.request().body(), topic, nowMillis);
-    return isJson(call) ? parser.json(call) : List.of(parser.raw(call));
+    ProduceBody parser = new ProduceBody(call, topic, nowMillis);
+    return isJson(call) ? parser.json() : List.of(parser.raw());
   }
 
-  private NewRecord raw(Call call) {
+  private NewRecord raw() {
     String key = call.query("key");
     int partition = (int) call.queryNumber("partition", 0, lastPartition, -1);
     return new NewRecord(
@@ -54,7 +63,7 @@ final class ProduceBody {
         partition < 0 ? null : partition);
   }
 
-  private List<NewRecord> json(Call call) {
+  private List<NewRecord> json() {
     for (String parameter : List.of("key", "partition")) {
       if (call.query(parameter) != null) {
         throw Problem.invalid(
@@ -73,7 +82,15 @@ final class ProduceBody {
 
   private NewRecord parseRecord(JsonBody json, String pointer) {
     json.object(
-        "key", "keyEncoding", "value", "valueEncoding", "headers", "timestamp", "partition");
+        "key",
+        "keyEncoding",
+        "value",
+        "valueEncoding",
+        "keySchemaId",
+        "valueSchemaId",
+        "headers",
+        "timestamp",
+        "partition");
     List<RecordHeader> headers = new ArrayList<>();
     if (json.get("headers").isPresent()) {
       for (JsonBody header : json.get("headers").elements(HEADERS_MAX)) {
@@ -86,11 +103,32 @@ final class ProduceBody {
     JsonBody timestamp = json.get("timestamp");
     JsonBody partition = json.get("partition");
     return new NewRecord(
-        bytes(json, pointer, "key"),
-        value(json, pointer),
+        encoded(json, "key", bytes(json, pointer, "key")),
+        encoded(json, "value", value(json, pointer)),
         headers,
         timestamp.isPresent() ? timestamp.number(0, Long.MAX_VALUE) : nowMillis,
         partition.isPresent() ? partition.integer(0, lastPartition) : null);
+  }
+
+  /// Encodes a key or value that is JSON, if the record names a schema for it.
+  private byte @Nullable [] encoded(JsonBody record, String name, byte @Nullable [] json) {
+    JsonBody id = record.get(name + "SchemaId");
+    if (!id.isPresent()) {
+      return json;
+    }
+    int number = id.integer(1, Integer.MAX_VALUE);
+    if (json == null) {
+      return null;
+    }
+    try {
+      return encoders
+          .computeIfAbsent(number, each -> ReadableSchemas.encoder(call, each))
+          .encode(JsonText.utf8(json));
+    } catch (SchemaRefusal refusal) {
+      throw id.invalid("is wrong: " + refusal.text());
+    } catch (InvalidValue e) {
+      throw record.get(name).invalid("does not fit its schema: " + e.reason());
+    }
   }
 
   private byte @Nullable [] value(JsonBody parent, String pointer) {

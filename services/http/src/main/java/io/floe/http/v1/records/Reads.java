@@ -1,11 +1,13 @@
 package io.floe.http.v1.records;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Call;
 import io.floe.http.rest.Problem;
 import io.floe.model.metadata.TopicRecord;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Reads, tails and searches a partition or a whole topic.
@@ -24,7 +26,13 @@ final class Reads {
       @Nullable Long lastStableOffset,
       long scannedRecords,
       long scannedBytes,
-      List<Skipped> skipped) {}
+      List<Skipped> skipped,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Older older) {}
+
+  /// What precedes the records of a backward read.
+  ///
+  /// @param before the parameter that continues the read
+  record Older(String before, long remainingRecords) {}
 
   record TopicRecords(
       List<Map<String, @Nullable Object>> items,
@@ -34,7 +42,8 @@ final class Reads {
       long scannedRecords,
       long scannedBytes,
       List<Skipped> skipped,
-      List<Unavailable> unavailable) {}
+      List<Unavailable> unavailable,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Older older) {}
 
   record Unavailable(int partition, String detail) {}
 
@@ -42,7 +51,10 @@ final class Reads {
     TopicRecord topic = call.topic();
     int partition = Partitions.named(call, topic).index();
     ReadOptions options = ReadOptions.of(call);
-    Start start = call.query("before") == null ? start(call, true) : before(call, options);
+    Start start =
+        hasBefore(call, options)
+            ? Start.offset(call.queryNumber("before", 0, Long.MAX_VALUE, 0))
+            : start(call, true);
     MergedRead read = new MergedRead(call, topic, Map.of(partition, start), Leaders.UNTIL_FAILOVER);
     read.run(options, waitMillis(call));
     LeaderRead.Result result = read.partitions().require(partition);
@@ -62,19 +74,28 @@ final class Reads {
             result.lastStableOffset(),
             read.scannedRecords(),
             read.scannedBytes(),
-            read.skipped()));
+            read.skipped(),
+            read.olderRecords() == 0
+                ? null
+                : new Older(
+                    Long.toString(
+                        Objects.requireNonNull(read.olderPositions().get(partition)).value()),
+                    read.olderRecords())));
   }
 
   static ApiResponse topic(Call call) {
     TopicRecord topic = call.topic();
     ReadOptions options = ReadOptions.of(call);
-    String text = call.query("cursor");
+    String text = call.query(hasBefore(call, options) ? "before" : "cursor");
     TopicCursor cursor =
         text == null
             ? TopicCursor.start(topic, call.query("partitions"), start(call, false))
             : TopicCursor.decode(topic, text);
     MergedRead read = new MergedRead(call, topic, cursor.positions(), Leaders.BRIEFLY);
     read.run(options, waitMillis(call));
+    boolean hasOlder =
+        read.olderRecords() > 0
+            || (!read.olderPositions().isEmpty() && !read.partitions().failures().isEmpty());
     return ApiResponse.ok(
         new TopicRecords(
             read.items(),
@@ -86,7 +107,12 @@ final class Reads {
             read.skipped(),
             read.partitions().failures().entrySet().stream()
                 .map(failure -> new Unavailable(failure.getKey(), failure.getValue()))
-                .toList()));
+                .toList(),
+            hasOlder
+                ? new Older(
+                    new TopicCursor(false, read.olderPositions()).encode(topic),
+                    read.olderRecords())
+                : null));
   }
 
   private static boolean isOutOfRange(long offset, Skipped range) {
@@ -98,14 +124,19 @@ final class Reads {
     return call.queryNumber("waitMillis", 0, WAIT_MILLIS_MAX, 0);
   }
 
-  private static Start before(Call call, ReadOptions options) {
+  private static boolean hasBefore(Call call, ReadOptions options) {
+    if (call.query("before") == null) {
+      return false;
+    }
     if (!options.isBackward()) {
       throw Problem.invalid("before", "applies only with last");
     }
-    if (call.query("waitMillis") != null) {
-      throw Problem.invalid("waitMillis", "cannot be combined with before");
+    for (String other : List.of("waitMillis", "partitions")) {
+      if (call.query(other) != null) {
+        throw Problem.invalid(other, "cannot be combined with before");
+      }
     }
-    return Start.offset(call.queryNumber("before", 0, Long.MAX_VALUE, 0));
+    return true;
   }
 
   private static Start start(Call call, boolean isOffsetAllowed) {

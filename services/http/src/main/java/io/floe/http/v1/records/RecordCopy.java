@@ -66,6 +66,17 @@ record RecordCopy(
         decodedValue);
   }
 
+  boolean isTruncated() {
+    return headers.size() < headerCount
+        || isCut(key)
+        || isCut(value)
+        || headers.stream().anyMatch(header -> isCut(header.key()) || isCut(header.value()));
+  }
+
+  private static boolean isCut(@Nullable Field field) {
+    return field != null && field.bytes().length < field.sizeBytes();
+  }
+
   RecordCopy withRank(long other) {
     return new RecordCopy(
         partition,

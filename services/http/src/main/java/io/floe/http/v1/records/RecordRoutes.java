@@ -23,12 +23,31 @@ public final class RecordRoutes {
         .toList();
   }
 
-  /// The offsets of partitions, which reveal no record.
+  /// The routes that reveal no record.
   private static List<Route> offsets() {
     return List.of(
         Route.of(
             "GET", TOPIC + "/partitions", Rule.topic(DESCRIBE), Partitions::list, "after", "limit"),
         Route.of("GET", PARTITION, Rule.topic(DESCRIBE), Partitions::get),
+        Route.of(
+            "DELETE",
+            PARTITION + "/records",
+            Rule.topic(DELETE),
+            RecordDeletion::delete,
+            "before",
+            "dryRun"),
+        Route.of(
+            "POST",
+            TOPIC + "/replay",
+            Rule.topic(READ),
+            Replay::step,
+            "search",
+            "key",
+            "header",
+            "field",
+            "ignoreCase",
+            "cursor",
+            "dryRun"),
         Partitions.OFFSETS.route());
   }
 
@@ -45,7 +64,7 @@ public final class RecordRoutes {
             PARTITION + "/records",
             Rule.topic(READ),
             Reads::partition,
-            ReadOptions.parameters("before")),
+            ReadOptions.parameters()),
         Route.of(
             "GET",
             PARTITION + "/records/{offset}/value",
@@ -54,14 +73,8 @@ public final class RecordRoutes {
             "isolation"),
         Route.of(
             "POST", TOPIC + "/records", Rule.topic(WRITE), Produce::produce, "key", "partition"),
-        Route.of(
-            "DELETE",
-            PARTITION + "/records",
-            Rule.topic(DELETE),
-            RecordDeletion::delete,
-            "before",
-            "dryRun"),
         LeaderRead.OPERATION.route(),
+        LeaderRead.FILTERED.route(),
         RecordWait.OPERATION.route(),
         ValueDownload.BATCH_ROUTE,
         LeaderAppend.route(),

@@ -59,11 +59,19 @@ final class Selection {
     return options.isBackward() ? scannedEnd : firstDropped.getOrDefault(partition, scannedEnd);
   }
 
+  /// Where a partition's backward read continues, if its records were offered down to
+  /// `scannedStart`.
+  long beforeOffset(int partition, long scannedStart) {
+    return Math.max(scannedStart, firstDropped.getOrDefault(partition, -1L) + 1);
+  }
+
   private boolean isWanted(RecordCopy record) {
     return bestDropped == null || bestFirst.compare(record, bestDropped) < 0;
   }
 
-  private void drop(RecordCopy record) {
-    firstDropped.merge(record.partition(), record.offset(), Math::min);
+  /// Leaves a record to the next read.
+  void drop(RecordCopy record) {
+    firstDropped.merge(
+        record.partition(), record.offset(), options.isBackward() ? Math::max : Math::min);
   }
 }

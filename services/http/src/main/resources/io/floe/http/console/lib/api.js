@@ -93,6 +93,6 @@ export function apiUrl(template, path = {}, query = {}) {
   const filled = template.slice(1).replace(/\{(\w+)\}/g, (_, name) => encodeURIComponent(values.get(name)));
   const parameters = Object.entries(query)
     .filter(([, value]) => value != null)
-    .map(([name, value]) => `${name}=${encodeURIComponent(value)}`);
+    .flatMap(([name, value]) => [value].flat().map((each) => `${name}=${encodeURIComponent(each)}`));
   return parameters.length === 0 ? filled : `${filled}?${parameters.join('&')}`;
 }

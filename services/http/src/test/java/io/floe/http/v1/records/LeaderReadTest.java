@@ -1,6 +1,5 @@
 package io.floe.http.v1.records;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.floe.api.log.LogRead;
@@ -31,7 +30,8 @@ class LeaderReadTest {
         null,
         Long.MAX_VALUE,
         Isolation.READ_COMMITTED,
-        false);
+        false,
+        null);
   }
 
   private static LeaderRead.Result read(StoredBatches log, Start start, ReadOptions options) {
@@ -227,26 +227,6 @@ class LeaderReadTest {
                 LongStream.range(next[result.partition()], result.nextOffset()).boxed().toList());
         next[result.partition()] = result.nextOffset();
       }
-    }
-  }
-
-  @Test
-  void findsTextThatJsonHasEscaped() {
-    String json = "M\\u00FCller \\u0026 a\\/b \\u20ac\\ud83d\\ude00 \\\"q\\\" \\\\u0041 \\x \\u12";
-    for (String text : List.of("Müller & a/b €😀 \"q\"", "\\u0041 \\x \\u12", "M\\u00FC")) {
-      assertThat(new TextSearch(text).isIn(UTF_8.encode(json))).as(text).isTrue();
-    }
-    assertThat(new TextSearch("A").isIn(UTF_8.encode(json))).isFalse();
-  }
-
-  @Test
-  void searchesAsStringContainsDoes() {
-    List<String> words =
-        IntStream.range(2, 256).mapToObj(n -> Integer.toBinaryString(n).substring(1)).toList();
-    for (String pattern : words.subList(0, 62)) {
-      TextSearch search = new TextSearch(pattern);
-      assertThat(words)
-          .allMatch(word -> search.isIn(UTF_8.encode(word)) == word.contains(pattern), pattern);
     }
   }
 }

@@ -191,7 +191,8 @@ class ProduceRecordsTest {
         Produce.response(
             List.of(record, record),
             Map.of(0, List.of(0), 1, List.of(1)),
-            List.of(LeaderAppend.Result.of(0, first, "a"), LeaderAppend.Result.of(1, second, "b")));
+            List.of(LeaderAppend.Result.of(0, first, "a"), LeaderAppend.Result.of(1, second, "b")),
+            List.of());
     JsonNode problem = Json.parse(response.body());
     return response.status()
         + " "

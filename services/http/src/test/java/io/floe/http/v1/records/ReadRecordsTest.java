@@ -244,7 +244,7 @@ class ReadRecordsTest {
             Map.entry("/partitions/0/records?before=1", "before"),
             Map.entry("/partitions/0/records?last=1&before=-1", "before"),
             Map.entry("/partitions/0/records?last=1&before=1&waitMillis=1", "waitMillis"),
-            Map.entry("/records?last=1&search=a", "search"),
+            Map.entry("/records?last=1&search=a&waitMillis=1", "waitMillis"),
             Map.entry("/records?search=", "search"),
             Map.entry("/records?scanBytes=5", "scanBytes"),
             Map.entry("/records?maxBytes=4194305", "maxBytes"),

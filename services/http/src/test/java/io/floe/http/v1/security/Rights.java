@@ -83,6 +83,7 @@ final class Rights {
       POST   topics/{topic}/compaction?dryRun | DELETE TOPIC
       POST   topics/{topic}/records | WRITE TOPIC | {'records': [{'value': 'v', 'partition': 0}]}
       GET    topics/{topic}/records | READ TOPIC
+      POST   topics/{topic}/replay?dryRun | READ TOPIC
       GET    topics/{topic}/partitions | DESCRIBE TOPIC
       POST   topics/{topic}/partitions?dryRun | ALTER TOPIC | {'total': 9}
       GET    topics/{topic}/partitions/{partition} | DESCRIBE TOPIC
@@ -94,6 +95,7 @@ final class Rights {
       POST   topics/{topic}/partitions/{partition}/give-up?dryRun | superuser | {'lostNodes': [9]}
       GET    groups | none
       GET    groups/{group} | DESCRIBE GROUP
+      GET    groups/{group}/obstacles | DESCRIBE GROUP
       DELETE groups/{group}?dryRun | DELETE GROUP
       GET    groups/{group}/offsets | DESCRIBE GROUP
       DELETE groups/{group}/offsets?topic=rights&dryRun | DELETE GROUP
@@ -102,6 +104,8 @@ final class Rights {
       PATCH  groups/{group}/config?dryRun | ALTER_CONFIGS GROUP | {'configs': {'floe.share.order': 'key'}}
       GET    subjects | none
       GET    subjects/{subject} | DESCRIBE TOPIC
+      GET    subjects/{subject}/skeleton | DESCRIBE TOPIC
+      POST   subjects/{subject}/versions?dryRun | WRITE TOPIC | {'format': 'JSON', 'schema': '{}'}
       GET    subjects/{subject}/versions/{version} | DESCRIBE TOPIC
       GET    schema-ids | ALTER CLUSTER
       PATCH  schema-ids?dryRun | ALTER CLUSTER | {'nextId': 1}

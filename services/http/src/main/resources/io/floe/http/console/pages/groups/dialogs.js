@@ -37,10 +37,14 @@ export function resetOffsets(group, done) {
     ['timestamp', 'A time'],
     ['offset', 'An offset'],
     ['shift', 'The current offset plus a number'],
+    ['group', 'The offsets of another group'],
+    ['file', 'A list of offsets'],
   ]);
   const time = timeInput('timestamp', Date.now() - 3_600_000);
   const offset = input('offset', { type: 'number', min: 0, max: Number.MAX_SAFE_INTEGER, required: true });
   const shift = input('shift', { type: 'number', required: true });
+  const source = input('group', { required: true });
+  const file = h('textarea', { name: 'file', rows: 4, spellcheck: 'false', placeholder: 'orders,0,1500' });
   const names = group.topics.map((each) => each.topic);
   const topic = select('topic', [['', 'All topics'], ...names.map((name) => /** @type {[string, string]} */ ([name, name]))],
     names.length === 1 ? names[0] : '');
@@ -53,6 +57,8 @@ export function resetOffsets(group, done) {
     timestamp: to.value === 'timestamp' ? new Date(time.value).getTime() : undefined,
     offset: to.value === 'offset' ? Number(offset.value) : undefined,
     shift: to.value === 'shift' ? Number(shift.value) : undefined,
+    group: to.value === 'group' ? source.value : undefined,
+    file: to.value === 'file' ? file.value : undefined,
     topics: topic.value === '' ? undefined : [{
       topic: topic.value,
       partitions: partitions.value === '' ? undefined : partitions.value.split(',').map(Number),
@@ -66,7 +72,9 @@ export function resetOffsets(group, done) {
         field('Reset to', to),
         shownFor(to, ['timestamp'], field('Time', time, 'In your time zone.')),
         shownFor(to, ['offset'], field('Offset', offset)),
-        shownFor(to, ['shift'], field('Shift by', shift, 'A negative number goes back.'))),
+        shownFor(to, ['shift'], field('Shift by', shift, 'A negative number goes back.')),
+        shownFor(to, ['group'], field('Group', source))),
+      shownFor(to, ['file'], field('Offsets', file, 'Topic, partition and offset on each line.')),
       h('div', { class: 'field-row' },
         field('Topic', topic),
         shownFor(topic, names, field('Partitions', partitions, 'Numbers with commas between them.'))),
@@ -75,6 +83,7 @@ export function resetOffsets(group, done) {
     isDestructive: true,
     isWide: true,
     preview: async (signal) => {
+      if (to.value === 'file' && file.value.trim() === '') return { effect: muted('Paste the offsets to see the effect.') };
       const { offsets } = await api('post', '/v1/groups/{group}/offsets/reset',
         { ...addressOf(group.id, { dryRun: true }), body: reset(), signal });
       return {

@@ -7,7 +7,7 @@ import { href } from '../../lib/location.js';
 import { Poll } from '../../lib/poll.js';
 import { may } from '../../lib/session.js';
 import { oneLine, shorten, words } from '../../lib/text.js';
-import { card, empty, figures, muted, pageHeader } from '../../ui/content.js';
+import { card, empty, figures, muted, notice, pageHeader, prose } from '../../ui/content.js';
 import { button } from '../../ui/controls.js';
 import { groupName, nodeLink, offsetLink, partitionLink, topicLink } from '../../ui/links.js';
 import { live, whenLoaded } from '../../ui/live.js';
@@ -17,6 +17,9 @@ import { blockersCard, problemNotices, queueTable, settingsCard } from './share.
 import { lagColumns, stateBadge } from './table.js';
 
 /** @import { View } from '../../lib/location.js' */
+
+/** The check asks every transaction coordinator. */
+const OBSTACLES_MILLIS = 10_000;
 
 /**
  * @param {View} view
@@ -30,14 +33,19 @@ export function groupPage(view, id) {
       if (items.length === 0) return empty('No offsets', 'The group has no assignment and has committed nothing.');
       return items[0]?.queue ? [problemNotices(items), queueTable(items)] : partitionTable(items, poll.value?.members ?? []);
     });
+  const obstacles = new Poll(view.signal,
+    async (signal) => (poll.value ? (await api('get', '/v1/groups/{group}/obstacles', { ...addressOf(id, {}), signal })).obstacles : []), OBSTACLES_MILLIS);
   const partitions = card({ title: 'Partitions' }, offsets.element);
+  partitions.hidden = true;
   poll.subscribe(() => {
+    if (partitions.hidden && poll.value) obstacles.refresh();
     partitions.hidden = poll.value === undefined;
     offsets.poll.notify();
   });
   const refresh = () => {
     poll.refresh();
     offsets.poll.refresh();
+    obstacles.refresh();
   };
 
   return [
@@ -50,6 +58,7 @@ export function groupPage(view, id) {
         may('delete', group) && button('Delete', () => deleteGroup(group), { kind: 'danger', name: 'Delete group' }),
       ]),
     }),
+    whenLoaded(obstacles, (found) => found.length > 0 && notice('warning', found.map(({ message }) => h('div', {}, prose(oneLine(message)))))),
     live(poll, (group) => [
       card({}, figures([
         { label: 'Lag', value: count(group.lagRecords), note: group.type === 'share' ? 'Unfinished records' : 'Records not yet committed' },

@@ -7,7 +7,9 @@ import { count, duration, UNKNOWN } from '../../lib/format.js';
 import { Poll } from '../../lib/poll.js';
 import { may } from '../../lib/session.js';
 import { oneLine, sentence, shorten, words } from '../../lib/text.js';
-import { badge, card, empty, muted, notice, tag } from '../../ui/content.js';
+import { changeDialog } from '../../ui/change.js';
+import { badge, card, empty, muted, notice, prose, tag } from '../../ui/content.js';
+import { button, field, input, select } from '../../ui/controls.js';
 import { offsetLink, partitionLink } from '../../ui/links.js';
 import { whenLoaded } from '../../ui/live.js';
 import { table } from '../../ui/table.js';
@@ -19,6 +21,7 @@ import { lagColumns } from './table.js';
 /** @typedef {Schema<'GroupOffsetPage'>['items'][number]} Row */
 
 const KEY_LENGTH_MAX = 80;
+const QUEUE_SETTING = /^(share|floe\.share|errors\.deadletterqueue)\./;
 
 /** @param {{topic: string, partition: number}} row */
 function nameOf({ topic, partition }) {
@@ -110,17 +113,47 @@ export function blockersCard(rows, members) {
 export function settingsCard(view, id, group) {
   const isShown = () => group.value?.type === 'share' && may('describe_configs', group.value);
   const poll = new Poll(view.signal, async (signal) => (isShown()
-    ? (await api('get', '/v1/groups/{group}/config', { ...addressOf(id, {}), signal })).configs.filter((each) => each.set)
+    ? (await api('get', '/v1/groups/{group}/config', { ...addressOf(id, {}), signal })).configs.filter((each) => each.set || QUEUE_SETTING.test(each.name))
     : null));
   let wasShown = false;
   group.subscribe(() => {
     if (wasShown !== isShown()) poll.refresh();
     wasShown = isShown();
   });
-  return whenLoaded(poll, (configs) => configs && card({ title: 'Settings' }, configs.length > 0
-    ? table('Settings', configs, (row) => row.name, [
+  return whenLoaded(poll, (configs) => configs && card({
+    title: 'Settings',
+    aside: group.value && may('alter_configs', group.value) && button('Change a setting', () => editSetting(id, configs, () => poll.refresh()), { kind: 'small', icon: 'pen' }),
+  }, configs.some((each) => each.set)
+    ? table('Settings', configs.filter((each) => each.set), (row) => row.name, [
       { label: 'Setting', kind: 'name', cell: (row) => row.name },
       { label: 'Value', kind: 'name', cell: (row) => h('code', {}, oneLine(row.value ?? '')) },
     ])
-    : empty('No settings of its own', ['Change them with ', h('code', {}, 'floe group alter'), '.'])));
+    : empty('No settings of its own')));
+}
+
+/**
+ * @param {string} id
+ * @param {Api.Response<'get', '/v1/groups/{group}/config'>['configs']} configs
+ * @param {() => void} done
+ */
+function editSetting(id, configs, done) {
+  const name = select('name', configs.map((each) => [each.name, each.name]));
+  const value = input('configs');
+  const hint = h('span');
+  const show = () => {
+    const setting = configs[name.selectedIndex];
+    value.value = setting.set ? setting.value ?? '' : '';
+    value.placeholder = `Default (${setting.defaultValue ?? 'none'})`;
+    hint.replaceChildren(h('span', {}, prose(setting.description), setting.name.endsWith('.ms') && ' Takes a unit, as in 30s.'));
+  };
+  name.addEventListener('change', show);
+  show();
+  changeDialog({
+    title: 'Change a setting of the queue',
+    content: [field('Setting', name), field('Value', value, hint)],
+    submitLabel: 'Save',
+    call: ({ query, signal }) => api('patch', '/v1/groups/{group}/config',
+      { ...addressOf(id, query), body: { configs: { [name.value]: value.value.trim() || null } }, signal }),
+    done,
+  });
 }

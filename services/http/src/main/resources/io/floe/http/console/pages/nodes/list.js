@@ -3,7 +3,7 @@
 import { api } from '../../lib/api.js';
 import { traffic } from '../../lib/cluster.js';
 import { h } from '../../lib/dom.js';
-import { byteRate, count, plural, UNKNOWN } from '../../lib/format.js';
+import { byteRate, count, plural } from '../../lib/format.js';
 import { mayOnCluster } from '../../lib/session.js';
 import { words } from '../../lib/text.js';
 import { card, notice, pageHeader } from '../../ui/content.js';
@@ -24,10 +24,9 @@ export function nodesPage(view) {
   const list = new PagedList(view,
     (after, signal) => api('get', '/v1/nodes', { query: { after }, signal }),
     ({ items }) => table('Nodes', items, (node) => node.id, [
-      { label: 'Node', cell: (node) => [nodeLink(node.id), h('div', { class: 'detail optional' }, node.kafkaListeners[0]?.address)] },
+      { label: 'Node', cell: (node) => [nodeLink(node.id), node.rack && ` in ${node.rack}`, h('div', { class: 'detail optional' }, node.kafkaListeners[0]?.address)] },
       { label: 'State', cell: stateBadge },
       { label: 'Metadata role', isOptional: true, cell: roleName },
-      { label: 'Rack', isOptional: true, cell: (node) => node.rack ?? UNKNOWN },
       { label: 'Disk', isOptional: true, cell: (node) => diskUsage(node.id) },
       { label: 'Leaders', kind: 'number', isOptional: true, help: 'Partitions that the node leads', cell: (node) => count(node.leaders) },
       { label: 'Replicas', kind: 'number', isOptional: true, help: 'Replicas of open and sealed segments', cell: (node) => count(node.openReplicas + node.sealedReplicas) },

@@ -4,9 +4,12 @@ import { h, patch } from '../../lib/dom.js';
 import { denial, may } from '../../lib/session.js';
 import { button, field, input, select, shownFor, timeInput } from '../../ui/controls.js';
 import { denied } from '../../ui/live.js';
+import { FilterFields } from './filter.js';
 import { produce } from './produce.js';
 import { isOnePartition, Reader } from './reader.js';
+import { replay } from './replay.js';
 import { results } from './results.js';
+import { latestSchemas } from './schemas.js';
 
 /** @import { View } from '../../lib/location.js' */
 /** @import { Selection } from './reader.js' */
@@ -22,14 +25,15 @@ export function recordBrowser(view, topic) {
   const mayProduce = !topic.internal && may('write', topic);
   if (!may('read', topic)) {
     return h('section', { class: 'card' },
-      denied(denial('read', 'topic'), mayProduce && button('Produce', () => produce(topic, '', () => {}), { kind: 'primary', icon: 'plus' })));
+      denied(denial('read', 'topic'), mayProduce && button('Produce', () => produce(topic, {}, () => {}), { kind: 'primary', icon: 'plus' })));
   }
   const { query } = view;
   const partition = select('partition', partitionOptions(topic.partitions), query.partition);
   const start = select('start', [['newest', 'Newest'], ['oldest', 'Oldest'], ['offset', 'Offset'], ['time', 'Time']], query.start);
   const offset = input('offset', { type: 'number', min: 0, max: Number.MAX_SAFE_INTEGER, required: true, value: query.offset ?? 0 });
   const time = timeInput('time', Number(query.time ?? Date.now() - 3_600_000));
-  const search = input('search', { type: 'search', maxlength: 256, value: query.search, placeholder: 'Text in key, value or headers' });
+  const filter = new FilterFields(query);
+  const schemas = latestSchemas(topic.name, view.signal);
   const isolation = select('isolation', [['read_committed', 'Committed'], ['read_uncommitted', 'Uncommitted']], query.isolation);
   const actions = h('div', { class: 'actions' });
   const output = h('div');
@@ -38,9 +42,11 @@ export function recordBrowser(view, topic) {
     field('Start at', start),
     shownFor(start, ['offset'], field('Offset', offset)),
     shownFor(start, ['time'], field('Local time', time)),
-    field('Isolation', isolation),
-    h('div', { class: 'grow' }, field('Search', search)),
-    actions);
+    h('div', { class: 'grow' }, field('Search', filter.search)),
+    actions,
+    filter.more);
+  filter.more.append(field('Isolation', isolation));
+  filter.more.hidden &&= query.isolation === undefined;
   let reading = new AbortController();
   let isTailing = false;
 
@@ -57,7 +63,6 @@ export function recordBrowser(view, topic) {
   function choose(event) {
     if (!(event.target instanceof HTMLSelectElement)) return;
     if (event.target === partition && start.value === 'offset' && !isOnePartition(partition.value)) startAt('newest');
-    if (event.target === start && start.value === 'newest') search.value = '';
     submit(event);
   }
 
@@ -73,9 +78,7 @@ export function recordBrowser(view, topic) {
    * @param {'push' | 'replace'} entry
    */
   function load(tails, entry) {
-    // A tail starts at the end, and a search goes forward, so it cannot start there.
     if (tails) startAt('newest');
-    else if (search.value !== '' && start.value === 'newest') startAt('oldest');
     // An offset belongs to one partition.
     if (start.value === 'offset' && !isOnePartition(partition.value)) partition.value = '0';
     isTailing = tails;
@@ -89,7 +92,7 @@ export function recordBrowser(view, topic) {
       start: /** @type {Selection['start']} */ (start.value),
       offset: Number(offset.value),
       timeMillis: new Date(time.value).getTime(),
-      search: search.value,
+      filter: filter.value(),
       isolation: /** @type {Selection['isolation']} */ (isolation.value),
     };
     view.update({
@@ -97,16 +100,31 @@ export function recordBrowser(view, topic) {
       start: selection.start === 'newest' ? null : selection.start,
       offset: selection.start === 'offset' ? selection.offset : null,
       time: selection.start === 'time' ? selection.timeMillis : null,
-      search: selection.search,
+      ...filter.address(),
       isolation: selection.isolation === 'read_committed' ? null : selection.isolation,
       tail: tails ? 'on' : null,
     }, entry);
     reading.abort();
     reading = new AbortController();
     const reader = new Reader(selection, AbortSignal.any([view.signal, reading.signal]), () => show());
-    const show = () => patch(output, results(reader, tails ? (isTailing ? 'live' : 'paused') : 'browse'));
+    /** @type {import('./results.js').Tasks} */
+    const tasks = { sendAgain: mayProduce ? (record) => produce(topic, { record }, reload) : undefined, replay: () => replay(topic.name, selection.filter) };
+    const show = () => patch(output, results(reader, tails ? (isTailing ? 'live' : 'paused') : 'browse', tasks));
+    void schemas.then((found) => {
+      reader.expectsSchema = found.value !== undefined;
+      if (reader.expectsSchema && !reader.signal.aborted) show();
+    });
     reading.signal.addEventListener('abort', show);
     void (tails ? reader.tail() : reader.more());
+  }
+
+  function reload() {
+    if (!isTailing) load(false, 'replace');
+  }
+
+  function toggleFilters() {
+    filter.more.hidden = !filter.more.hidden;
+    showActions();
   }
 
   function pauseTail() {
@@ -119,8 +137,9 @@ export function recordBrowser(view, topic) {
   function showActions() {
     patch(actions,
       h('button', { type: 'submit', class: 'button' }, 'Show'),
+      h('button', { type: 'button', class: 'button', 'aria-expanded': String(!filter.more.hidden), onclick: toggleFilters }, 'Filters'),
       isTailing ? button('Pause', pauseTail, { icon: 'pause' }) : button('Live tail', () => load(true, 'replace'), { icon: 'play' }),
-      mayProduce && button('Produce', () => produce(topic, isOnePartition(partition.value) ? partition.value : '', () => isTailing || load(false, 'replace')), { kind: 'primary', icon: 'plus' }));
+      mayProduce && button('Produce', () => produce(topic, { partition: isOnePartition(partition.value) ? partition.value : '' }, reload), { kind: 'primary', icon: 'plus' }));
   }
 
   load(query.tail === 'on', 'replace');

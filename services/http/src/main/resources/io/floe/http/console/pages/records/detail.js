@@ -1,6 +1,6 @@
 // A panel with one whole record: key, value and headers.
 
-import { api, apiUrl } from '../../lib/api.js';
+import { apiUrl } from '../../lib/api.js';
 import { fromBase64, hexDump, toHex } from '../../lib/bytes.js';
 import { h, patch, uniqueId } from '../../lib/dom.js';
 import { bytes, count, timestamp } from '../../lib/format.js';
@@ -12,6 +12,7 @@ import { button, iconButton } from '../../ui/controls.js';
 import { showModal } from '../../ui/dialog.js';
 import { offsetLink } from '../../ui/links.js';
 import { table } from '../../ui/table.js';
+import { completed, ISOLATION } from './whole.js';
 
 /** @import { Child } from '../../lib/dom.js' */
 /** @typedef {Schema<'Record'>} LogRecord */
@@ -21,15 +22,14 @@ import { table } from '../../ui/table.js';
 const SHOWN_BYTES_MAX = 256 * 1024;
 /** Longer JSON is indented but not coloured, since each token is an element. */
 const COLOURED_TOKENS_MAX = 10_000;
-/** Finds a listed record again, whichever isolation listed it. */
-const ISOLATION = 'read_uncommitted';
 
 /**
  * @param {string} topic
  * @param {LogRecord[]} records those in the table, to step through
  * @param {number} first the index of the record to show
+ * @param {(record: LogRecord) => unknown} [sendAgain]
  */
-export function showRecord(topic, records, first) {
+export function showRecord(topic, records, first, sendAgain) {
   const titleId = uniqueId();
   const element = h('dialog', { class: 'panel', 'aria-labelledby': titleId });
   /** @type {{key?: Format, value?: Format}} */
@@ -56,7 +56,11 @@ export function showRecord(topic, records, first) {
         part('key', record.key, record.keyEncoding, record.keySizeBytes, record.keyTruncated),
         part('value', record.value, record.valueEncoding, record.valueSizeBytes, record.valueTruncated,
           h('a', { class: 'button small', download: true, href: valueUrl(topic, record) }, 'Download')),
-        headers(record)));
+        headers(record),
+        sendAgain && h('div', { class: 'actions' }, button('Send again', () => {
+          element.close();
+          sendAgain(record);
+        }))));
   }
 
   /**
@@ -110,29 +114,11 @@ export function showRecord(topic, records, first) {
   }
 
   render();
-  const rest = new Poll(showModal(element), (signal) => completed(topic, records[index], signal), Infinity);
+  const rest = new Poll(showModal(element), (signal) => completed(topic, records[index], SHOWN_BYTES_MAX, signal), Infinity);
   rest.onValue((record) => {
     whole = record;
     render();
   });
-}
-
-/**
- * A record from the table, read again if the table has only its beginning.
- * @param {string} topic
- * @param {LogRecord} record
- * @param {AbortSignal} signal
- */
-async function completed(topic, record, signal) {
-  const isCut = [record, ...record.headers].some((each) => each.keyTruncated || each.valueTruncated)
-    || record.decodedKey?.truncated || record.decodedValue?.truncated;
-  if (!isCut) return record;
-  const { items } = await api('get', '/v1/topics/{topic}/partitions/{partition}/records', {
-    path: { topic, partition: record.partition },
-    query: { from: String(record.offset), limit: 1, truncateBytes: SHOWN_BYTES_MAX, isolation: ISOLATION, decode: true },
-    signal,
-  });
-  return items.find(({ offset }) => offset === record.offset) ?? record;
 }
 
 /**

@@ -2,6 +2,7 @@
 
 import { api, Problem } from '../../lib/api.js';
 import { pause } from '../../lib/poll.js';
+import { hasConditions } from './filter.js';
 
 /**
  * @typedef {object} Selection
@@ -10,10 +11,10 @@ import { pause } from '../../lib/poll.js';
  * @property {'newest' | 'oldest' | 'offset' | 'time'} start
  * @property {number} offset
  * @property {number} timeMillis
- * @property {string} search
+ * @property {import('./filter.js').Filter} filter
  * @property {'read_committed' | 'read_uncommitted'} isolation
  */
-/** @typedef {{from?: string, cursor?: string, last?: number, before?: number, timestamp?: number}} Position */
+/** @typedef {{from?: string, cursor?: string, last?: number, before?: string, timestamp?: number}} Position */
 
 const PAGE_SIZE = 50;
 /** The most records on the screen; beyond it, those that were loaded first are dropped. */
@@ -48,6 +49,8 @@ export class Reader {
   hasDropped = false;
   /** Whether an open transaction hides the end of the one partition that is read. */
   isHeldBack = false;
+  /** Whether the topic has a subject for its values. */
+  expectsSchema = false;
   scannedRecords = 0;
   scannedBytes = 0;
   remainingRecords = 0;
@@ -56,7 +59,6 @@ export class Reader {
 
   /** @type {Position} */
   #position;
-  #logStartOffset = 0;
 
   /**
    * @param {Selection} selection
@@ -68,9 +70,10 @@ export class Reader {
     this.signal = signal;
     this.changed = changed;
     this.isOnePartition = isOnePartition(selection.partition);
+    this.isSearch = hasConditions(selection.filter);
     this.isNewestFirst = selection.start === 'newest';
     this.#position = {
-      newest: selection.search ? { from: 'latest' } : { last: PAGE_SIZE },
+      newest: { last: PAGE_SIZE },
       oldest: { from: 'earliest' },
       offset: { from: String(selection.offset) },
       time: { timestamp: selection.timeMillis },
@@ -82,11 +85,12 @@ export class Reader {
     if (this.isLoading) return;
     this.isLoading = true;
     this.changed();
-    await this.#attempt(() => (this.isNewestFirst ? this.#older() : this.#newer()));
+    await this.#attempt(() => this.#page());
   }
 
   /** Shows new records as they arrive, until the signal aborts. */
   async tail() {
+    if (this.isSearch) this.#position = { from: 'latest' };
     this.changed();
     while (!this.signal.aborted) {
       await this.#attempt(() => this.#follow());
@@ -111,37 +115,23 @@ export class Reader {
     if (!this.signal.aborted) this.changed();
   }
 
-  async #newer() {
+  async #page() {
     let found = 0;
     for (let request = 0; request < SEARCH_REQUESTS_MAX; request++) {
-      const { items, next, atEnd } = await this.#read(this.#position, PAGE_SIZE - found);
-      this.#position = next;
-      this.hasMore = !atEnd;
-      this.#append(items);
+      const wanted = PAGE_SIZE - found;
+      const { items, next, atEnd, older } = await this.#read(this.isNewestFirst ? { ...this.#position, last: wanted } : this.#position, wanted);
+      this.#position = this.isNewestFirst ? { before: older?.before } : next;
+      this.hasMore = this.isNewestFirst ? older !== undefined : !atEnd;
+      if (this.isNewestFirst) this.remainingRecords = older?.remainingRecords ?? 0;
+      this.#append(this.isNewestFirst ? items.toReversed() : items);
       found += items.length;
-      if (atEnd || found >= PAGE_SIZE || !this.selection.search) return;
+      if (!this.hasMore || found >= PAGE_SIZE || !this.isSearch) return;
       this.changed();
     }
   }
 
-  async #older() {
-    const oldest = this.records.at(-1);
-    if (oldest && this.isOnePartition) {
-      const { items } = await this.#read({ last: PAGE_SIZE, before: oldest.offset });
-      this.#append(items.toReversed());
-      this.hasMore = items.length === PAGE_SIZE && items[0].offset > this.#logStartOffset;
-      return;
-    }
-    // Several partitions have no common position to go back from, so more of the newest are read.
-    const last = Math.min(this.records.length + PAGE_SIZE, ROWS_MAX);
-    const { items } = await this.#read({ last });
-    this.records = items.toReversed();
-    this.hasMore = items.length === last
-      && (this.isOnePartition ? items[0].offset > this.#logStartOffset : last < ROWS_MAX);
-  }
-
   async #follow() {
-    const isBehind = this.remainingRecords > TAIL_ROWS_MAX && !this.selection.search;
+    const isBehind = this.remainingRecords > TAIL_ROWS_MAX && !this.isSearch;
     const { remainingRecords } = this;
     const position = isBehind ? { last: TAIL_ROWS_MAX } : this.#position;
     const mayWait = this.hasLoaded && !this.problem && !isBehind;
@@ -161,24 +151,23 @@ export class Reader {
    * @param {Position} position
    * @param {number} [limit]
    * @param {number} [waitMillis]
-   * @returns {Promise<{items: Array<Schema<'Record'>>, next: Position, atEnd: boolean}>}
+   * @returns {Promise<{items: Array<Schema<'Record'>>, next: Position, atEnd: boolean, older?: Schema<'OlderRecords'>}>}
    */
   async #read({ from, cursor, last, before, timestamp }, limit, waitMillis) {
-    const { selection: { topic, partition, search, isolation }, signal } = this;
-    const query = { isolation, last, timestamp, waitMillis, limit: last ? undefined : limit, search: search || undefined, truncateBytes: PREVIEW_BYTES, decode: true };
+    const { selection: { topic, partition, filter, isolation }, signal } = this;
+    const query = { isolation, last, timestamp, waitMillis, limit: last ? undefined : limit, ...filter, truncateBytes: PREVIEW_BYTES, decode: true };
     let page;
     let next;
     if (this.isOnePartition) {
       page = await api('get', '/v1/topics/{topic}/partitions/{partition}/records',
-        { path: { topic, partition: Number(partition) }, query: { ...query, from, before }, signal });
+        { path: { topic, partition: Number(partition) }, query: { ...query, from, before: before === undefined ? undefined : Number(before) }, signal });
       next = { from: String(page.nextOffset) };
-      this.#logStartOffset = page.logStartOffset;
       this.remainingRecords = page.remainingRecords;
       this.isHeldBack = (page.lastStableOffset ?? page.highWatermark) < page.highWatermark;
     } else {
       const start = /** @type {'earliest' | 'latest' | undefined} */ (from);
       page = await api('get', '/v1/topics/{topic}/records',
-        { path: { topic }, query: { ...query, from: start, cursor, partitions: (!cursor && partition) || undefined }, signal });
+        { path: { topic }, query: { ...query, from: start, cursor, before, partitions: (!cursor && !before && partition) || undefined }, signal });
       next = { cursor: page.cursor };
       this.unavailable = page.unavailable;
       this.remainingRecords = page.remainingRecords;
@@ -186,6 +175,6 @@ export class Reader {
     this.scannedRecords += page.scannedRecords;
     this.scannedBytes += page.scannedBytes;
     this.skipped = [...this.skipped, ...page.skipped].slice(-NOTES_MAX);
-    return { items: page.items, next, atEnd: page.atEnd };
+    return { items: page.items, next, atEnd: page.atEnd, older: page.older };
   }
 }

@@ -4,21 +4,25 @@ import { fromBase64, toHex } from '../../lib/bytes.js';
 import { h } from '../../lib/dom.js';
 import { bytes, count, plural, timestamp, UNKNOWN } from '../../lib/format.js';
 import { oneLine, sentence, shorten } from '../../lib/text.js';
-import { badge, empty, muted, notice } from '../../ui/content.js';
+import { badge, empty, muted, notice, tag } from '../../ui/content.js';
 import { button } from '../../ui/controls.js';
 import { failure, loading } from '../../ui/live.js';
 import { table } from '../../ui/table.js';
 import { showRecord } from './detail.js';
+import { exportRecords } from './export.js';
 import { ROWS_MAX, TAIL_ROWS_MAX } from './reader.js';
+import { isDeadLetter } from './replay.js';
 
 /** @import { Reader } from './reader.js' */
 /** @typedef {'browse' | 'live' | 'paused'} Mode */
+/** @typedef {{sendAgain?: (record: Schema<'Record'>) => unknown, replay: () => unknown}} Tasks */
 
 /**
  * @param {Reader} reader
  * @param {Mode} mode
+ * @param {Tasks} tasks
  */
-export function results(reader, mode) {
+export function results(reader, mode, tasks) {
   const { records, problem, hasLoaded, selection } = reader;
   if (!hasLoaded && records.length === 0 && mode !== 'paused') {
     if (!problem) return loading();
@@ -26,7 +30,8 @@ export function results(reader, mode) {
     return failure(problem, () => mode === 'browse' && reader.more());
   }
   /** @param {Schema<'Record'>} record */
-  const open = (record) => showRecord(selection.topic, records, records.indexOf(record));
+  const open = (record) => showRecord(selection.topic, records, records.indexOf(record), tasks.sendAgain);
+  const expectsSchema = reader.expectsSchema || records.some((record) => record.decodedValue?.json);
   return [
     problem && notice('critical', sentence(problem.message)),
     reader.unavailable.length > 0 && notice('warning',
@@ -34,10 +39,12 @@ export function results(reader, mode) {
       `Partition ${reader.unavailable[0].partition}: ${reader.unavailable[0].detail}`),
     reader.skipped.map(({ partition, fromOffset, toOffset, detail }) => notice('info',
       `Offsets ${count(fromOffset)} to ${count(toOffset - 1)} of partition ${partition} were skipped: ${detail}`)),
-    h('div', { class: 'summary', 'data-key': 'summary', role: mode === 'live' ? null : 'status' },
+    h('div', { class: 'summary', 'data-key': 'summary' },
       mode === 'live' && (problem ? badge('warning', 'Reconnecting') : badge('ok', 'Live', 'play')),
       mode === 'paused' && badge('neutral', 'Paused', 'pause'),
-      summary(reader, mode)),
+      h('span', { class: 'grow', role: mode === 'live' ? null : 'status' }, summary(reader, mode)),
+      records.some(isDeadLetter) && button('Replay', tasks.replay, { kind: 'small', name: 'Replay dead letters' }),
+      records.length > 0 && button('Export', () => exportRecords(selection.topic, records), { kind: 'small' })),
     records.length === 0 ? nothing(reader, mode) : table('Records', records, (record) => `${record.partition} ${record.offset}`, [
       {
         label: 'Offset',
@@ -52,7 +59,14 @@ export function results(reader, mode) {
       { label: 'Partition', kind: 'number', isOptional: true, cell: (record) => String(record.partition) },
       { label: 'Time', isOptional: true, cell: (record) => timestamp(record.timestamp) },
       { label: 'Key', isOptional: true, cell: (record) => preview(record.key, record.keyEncoding, record.decodedKey, 24) },
-      { label: 'Value', kind: 'fill', cell: (record) => preview(record.value, record.valueEncoding, record.decodedValue, 240) },
+      {
+        label: 'Value',
+        kind: 'fill',
+        cell: (record) => [
+          expectsSchema && record.decodedValue?.error && h('span', { class: 'mark' }, tag(record.decodedValue.schemaId === null ? 'no schema' : 'not decoded')),
+          preview(record.value, record.valueEncoding, record.decodedValue, 240),
+        ],
+      },
       { label: 'Size', kind: 'number', isOptional: true, cell: (record) => (record.value === null ? UNKNOWN : bytes(record.valueSizeBytes)) },
     ], open),
     mode === 'browse' && reader.hasMore && h('div', { class: 'card-footer centered', 'data-key': 'more' },
@@ -61,8 +75,8 @@ export function results(reader, mode) {
 }
 
 /** @param {Reader} reader */
-function moreLabel({ selection, isNewestFirst }) {
-  if (selection.search) return 'Continue search';
+function moreLabel({ isSearch, isNewestFirst }) {
+  if (isSearch) return 'Continue search';
   return isNewestFirst ? 'Load older records' : 'Load more';
 }
 
@@ -71,14 +85,14 @@ function moreLabel({ selection, isNewestFirst }) {
  * @param {Mode} mode
  */
 function summary(reader, mode) {
-  const { records, selection: { search } } = reader;
-  const parts = [`${plural(records.length, search ? 'matching record' : 'record')}, ${reader.isNewestFirst ? 'newest' : 'oldest'} first.`];
-  if (search) parts.push(`Searched ${plural(reader.scannedRecords, 'record')} (${bytes(reader.scannedBytes)}).`);
+  const { records, isSearch } = reader;
+  const parts = [`${plural(records.length, isSearch ? 'matching record' : 'record')}, ${reader.isNewestFirst ? 'newest' : 'oldest'} first.`];
+  if (isSearch) parts.push(`Searched ${plural(reader.scannedRecords, 'record')} (${bytes(reader.scannedBytes)}).`);
   if (mode !== 'browse') {
     if (records.length >= TAIL_ROWS_MAX) parts.push(`The tail keeps the last ${TAIL_ROWS_MAX}.`);
     if (reader.passedRecords > 0) parts.push('Records arrive faster than they are shown, so some are left out.');
   } else if (reader.isNewestFirst) {
-    if (records.length >= ROWS_MAX && !reader.isOnePartition) parts.push('To go further back, choose a partition or a time.');
+    if (isSearch) parts.push(reader.hasMore ? `Up to ${count(reader.remainingRecords)} more to the start of the log.` : 'Reached the start of the log.');
   } else {
     parts.push(reader.hasMore ? `Up to ${count(reader.remainingRecords)} more to the end of the log.` : 'Reached the end of the log.');
   }
@@ -91,9 +105,9 @@ function summary(reader, mode) {
  * @param {Reader} reader
  * @param {Mode} mode
  */
-function nothing({ selection: { search, start }, hasMore }, mode) {
-  if (mode === 'live') return empty('Waiting for records', search && `New records that contain “${search}” will appear here.`);
-  if (search) return empty(hasMore ? 'No match so far' : 'No matching records', 'The search is case-sensitive.');
+function nothing({ selection: { start }, isSearch, hasMore }, mode) {
+  if (mode === 'live') return empty('Waiting for records', isSearch && 'New records that match will appear here.');
+  if (isSearch) return empty(hasMore ? 'No match so far' : 'No matching records');
   if (start === 'offset' || start === 'time') return empty('No records from here on', `Choose an earlier ${start}.`);
   return empty('No records', 'Produce one here, or with any Kafka client.');
 }

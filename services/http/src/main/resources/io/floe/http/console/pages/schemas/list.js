@@ -6,9 +6,10 @@ import { count, plural } from '../../lib/format.js';
 import { href } from '../../lib/location.js';
 import { oneLine, words } from '../../lib/text.js';
 import { card, empty, muted, pageHeader, tag } from '../../ui/content.js';
+import { button } from '../../ui/controls.js';
 import { whenLoaded } from '../../ui/live.js';
 import { PagedList, table } from '../../ui/table.js';
-import { FORMATS } from './subject.js';
+import { FORMATS, registerSchema } from './register.js';
 
 /** @import { View } from '../../lib/location.js' */
 
@@ -29,7 +30,7 @@ export function subjectsPage(view) {
       { label: 'Compatibility', isOptional: true, cell: (row) => words(row.compatibility) },
     ])));
   return [
-    pageHeader({ title: 'Schemas' }),
+    pageHeader({ title: 'Schemas', actions: button('Register schema', () => registerSchema({}), { kind: 'primary', icon: 'plus' }) }),
     card({ aside: [list.searchBox('Search subjects'), whenLoaded(list.poll, ({ page }) => muted(plural(page.total, 'subject')))] },
       list.element),
   ];

@@ -9,14 +9,13 @@ import { href } from '../../lib/location.js';
 import { Poll } from '../../lib/poll.js';
 import { oneLine, words } from '../../lib/text.js';
 import { card, figures, muted, notice, pageHeader, tag } from '../../ui/content.js';
-import { field, select } from '../../ui/controls.js';
-import { live } from '../../ui/live.js';
+import { button, field, select } from '../../ui/controls.js';
+import { live, whenLoaded } from '../../ui/live.js';
 import { table } from '../../ui/table.js';
+import { FORMATS, registerSchema } from './register.js';
 
 /** @import { View } from '../../lib/location.js' */
 /** @typedef {Schema<'SchemaVersion'>} Version */
-
-export const FORMATS = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
 
 /** A schema's line is an element only in a difference, which shows this many. */
 const DIFFERENCE_LINES_MAX = 5000;
@@ -34,7 +33,11 @@ export function subjectPage(view, name) {
     poll.refresh();
   };
   return [
-    pageHeader({ title: name, trail: [['Schemas', href(['schemas'])]] }),
+    pageHeader({
+      title: name,
+      trail: [['Schemas', href(['schemas'])]],
+      actions: whenLoaded(poll, ({ shown }) => button('New version', () => registerSchema({ name, format: shown.format, text: editable(shown) }), { icon: 'plus' })),
+    }),
     live(poll, ({ subject, shown, base }) => {
       /** @type {Array<[string, string]>} */
       const options = subject.versions.toReversed().map(({ version, deleted }) => [String(version), `Version ${version}${deleted ? ' (deleted)' : ''}`]);
@@ -77,6 +80,15 @@ async function load({ query }, name, signal) {
 function lines({ format, schema }) {
   const tokens = format === 'PROTOBUF' ? null : layOutJson(schema);
   return (tokens?.map(({ text }) => text).join('') ?? schema).trimEnd().split('\n');
+}
+
+/**
+ * A schema with references is edited as the registry's JSON, which holds them.
+ * @param {Version} version
+ */
+function editable(version) {
+  const { format: schemaType, schema, references } = version;
+  return references.length > 0 ? JSON.stringify({ schemaType, schema, references }, null, 2) : lines(version).join('\n');
 }
 
 /** @param {import('../../lib/dom.js').Child} content */

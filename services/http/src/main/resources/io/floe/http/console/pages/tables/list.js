@@ -2,12 +2,12 @@
 
 import { api } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { count, duration } from '../../lib/format.js';
+import { count } from '../../lib/format.js';
 import { href } from '../../lib/location.js';
 import { capitalize } from '../../lib/text.js';
 import { card, empty, pageHeader } from '../../ui/content.js';
 import { PagedList, table } from '../../ui/table.js';
-import { lag, stateBadge } from './table.js';
+import { behind, lag, stateBadge } from './table.js';
 
 /** @import { View } from '../../lib/location.js' */
 
@@ -25,7 +25,7 @@ export function tablesPage(view) {
       { label: 'Rows', kind: 'number', isOptional: true, cell: (row) => count(row.contents?.rows) },
       { label: 'Error rows', kind: 'number', isOptional: true, cell: (row) => count(row.contents?.errorRows) },
       { label: 'Lag', kind: 'number', cell: (row) => lag(row.partitions) },
-      { label: 'Behind', kind: 'number', cell: (row) => duration(row.lagMillis / 1000) },
+      { label: 'Behind', kind: 'number', cell: behind },
     ])));
   return [pageHeader({ title: 'Tables' }), card({}, list.element)];
 }

@@ -37,6 +37,14 @@ export function lag(partitions) {
 }
 
 /**
+ * An idle table is not behind, however long ago it last looked at its topic.
+ * @param {{partitions: Array<Schema<'TablePartition'>>, lagMillis: number}} table
+ */
+export function behind({ partitions, lagMillis }) {
+  return duration(lag(partitions) === '0' ? 0 : lagMillis / 1000);
+}
+
+/**
  * @param {View} view
  * @param {string} name
  */
@@ -90,7 +98,7 @@ function totals({ contents, partitions, lagMillis }) {
     { label: 'Inexact rows', value: count(contents?.inexactRows), note: contents?.inexactRows ? ['exact values in ', code('_json')] : null },
     { label: 'Size', value: bytes(contents?.sizeBytes), note: contents && plural(contents.files, 'file') },
     { label: 'Lag', value: lag(partitions), note: 'records' },
-    { label: 'Behind', value: duration(lagMillis / 1000) },
+    { label: 'Behind', value: behind({ partitions, lagMillis }) },
   ]);
 }
 

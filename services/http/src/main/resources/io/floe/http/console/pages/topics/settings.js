@@ -107,7 +107,7 @@ function edit({ name, value, defaultValue, set, type, allowed, description }, al
   explain();
   changeDialog({
     title: `Edit ${name}`,
-    content: [h('p', {}, prose(description)), field('Value', control, hint)],
+    content: [h('p', {}, prose(description)), field('Value', control, [/\.(ms|bytes)$/.test(name) && `Takes a unit, as in ${name.endsWith('.ms') ? '3d or 12h' : '500MB or 1GiB'}. `, hint])],
     submitLabel: 'Save',
     ...alter(() => ({ configs: { [name]: control.value.trim() || null } })),
   });

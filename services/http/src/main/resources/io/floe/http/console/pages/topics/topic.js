@@ -85,7 +85,7 @@ export function topicPage(view, name, tab) {
         may('delete', topic) && button('Delete', () => deleteTopic(name), { kind: 'danger', name: 'Delete topic' }),
       ]),
     }),
-    card({}, live(poll, ({ partitions, replicas, replicationFactor, compacted }) => {
+    h('section', { class: tab === 'records' ? 'card optional' : 'card' }, live(poll, ({ partitions, replicas, replicationFactor, compacted }) => {
       const { flow, sizeBytes } = traffic.value?.get(name) ?? {};
       return figures([
         { label: 'Partitions', value: count(partitions) },

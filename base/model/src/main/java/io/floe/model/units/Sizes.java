@@ -1,4 +1,4 @@
-package io.floe.cli.options;
+package io.floe.model.units;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;

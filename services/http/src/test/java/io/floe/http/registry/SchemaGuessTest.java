@@ -1,4 +1,4 @@
-package io.floe.cli.schema;
+package io.floe.http.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,9 +15,10 @@ class SchemaGuessTest {
 
   @Test
   void doubtsSamplesAndAvro() {
-    assertThat(SchemaGuess.doubtAsJsonSchema("{\"id\":7}")).contains("schema infer");
-    assertThat(SchemaGuess.doubtAsJsonSchema("{\"type\":\"record\"}")).contains("--format avro");
-    assertThat(SchemaGuess.doubtAsJsonSchema("{\"type\":\"object\"}")).isNull();
-    assertThat(SchemaGuess.doubtAsJsonSchema("{\"oneOf\":[]}")).isNull();
+    assertThat(SchemaGuess.doubtAsJsonSchema("{\"id\":7}", "")).contains("schema infer");
+    assertThat(SchemaGuess.doubtAsJsonSchema("{\"type\":\"record\"}", "add --format avro"))
+        .contains("--format avro");
+    assertThat(SchemaGuess.doubtAsJsonSchema("{\"type\":\"object\"}", "")).isNull();
+    assertThat(SchemaGuess.doubtAsJsonSchema("{\"oneOf\":[]}", "")).isNull();
   }
 }

@@ -1,8 +1,6 @@
-package io.floe.cli.schema;
+package io.floe.http.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.floe.cli.output.CommandFailure;
-import io.floe.http.registry.SchemaJson;
 import io.floe.http.rest.JsonBody;
 import io.floe.model.schema.SchemaRefusal;
 import io.floe.schemas.SchemaDefinition;
@@ -13,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Recognizes JSON that is not the schema which it is given as. Any object is a valid JSON Schema,
 /// and one without keywords allows every value.
-final class SchemaGuess {
+public final class SchemaGuess {
   /// Of a registry's request or response for one version.
   private static final Set<String> WRAPPER_FIELDS =
       words("schema schemaType references subject version id guid metadata ruleSet ts deleted");
@@ -35,36 +33,16 @@ final class SchemaGuess {
   }
 
   /// The schema in what `floe schema get --json` or a registry prints; null for any other text.
-  static @Nullable SchemaDefinition unwrap(String text) {
+  /// Errors: `SchemaRefusal`.
+  public static @Nullable SchemaDefinition unwrap(String text) {
     JsonNode json = parse(text);
     if (json == null
         || !json.path("schema").isTextual()
         || !json.propertyStream().allMatch(field -> WRAPPER_FIELDS.contains(field.getKey()))) {
       return null;
     }
-    try {
-      return SchemaJson.definition(
-          JsonBody.lenient(json.toString().getBytes(StandardCharsets.UTF_8)));
-    } catch (SchemaRefusal e) {
-      throw new CommandFailure("the file holds a registry's version, but " + e.getMessage(), e);
-    }
-  }
-
-  /// Why the text is probably not meant as a JSON Schema, or null.
-  static @Nullable String doubtAsJsonSchema(String text) {
-    JsonNode json = parse(text);
-    if (json == null || !json.isObject() || json.isEmpty()) {
-      return null;
-    }
-    JsonNode type = json.path("type");
-    if (AVRO_TYPES.contains(type.asText())) {
-      return "looks like an Avro schema; add --format avro";
-    }
-    return type.isArray()
-            || JSON_TYPES.contains(type.asText())
-            || json.propertyStream().anyMatch(field -> KEYWORDS.contains(field.getKey()))
-        ? null
-        : "has none of JSON Schema's usual keywords, and may allow every value; for a sample record, use 'floe schema infer'";
+    return SchemaJson.definition(
+        JsonBody.lenient(json.toString().getBytes(StandardCharsets.UTF_8)));
   }
 
   private static @Nullable JsonNode parse(String text) {
@@ -73,5 +51,22 @@ final class SchemaGuess {
     } catch (SchemaRefusal _) {
       return null;
     }
+  }
+
+  /// Why the text is probably not meant as a JSON Schema, or null.
+  public static @Nullable String doubtAsJsonSchema(String text, String avroAdvice) {
+    JsonNode json = parse(text);
+    if (json == null || !json.isObject() || json.isEmpty()) {
+      return null;
+    }
+    JsonNode type = json.path("type");
+    if (AVRO_TYPES.contains(type.asText())) {
+      return "looks like an Avro schema; " + avroAdvice;
+    }
+    return type.isArray()
+            || JSON_TYPES.contains(type.asText())
+            || json.propertyStream().anyMatch(field -> KEYWORDS.contains(field.getKey()))
+        ? null
+        : "has none of JSON Schema's usual keywords, and may allow every value; for a sample record, use 'floe schema infer'";
   }
 }

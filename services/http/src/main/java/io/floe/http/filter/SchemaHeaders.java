@@ -1,4 +1,4 @@
-package io.floe.http.v1.records;
+package io.floe.http.filter;
 
 import io.floe.model.batch.RecordCursor;
 import io.floe.schemas.RecordDecoder;
@@ -8,12 +8,20 @@ import org.jspecify.annotations.Nullable;
 
 /// The values of the headers that name the schemas of a record's key and value. The last of each
 /// counts.
-final class SchemaHeaders implements RecordCursor.HeaderVisitor {
+public final class SchemaHeaders implements RecordCursor.HeaderVisitor {
   private static final ByteBuffer KEY = StandardCharsets.UTF_8.encode(RecordDecoder.KEY_HEADER);
   private static final ByteBuffer VALUE = StandardCharsets.UTF_8.encode(RecordDecoder.VALUE_HEADER);
 
-  @Nullable ByteBuffer ofKey;
-  @Nullable ByteBuffer ofValue;
+  private @Nullable ByteBuffer ofKey;
+  private @Nullable ByteBuffer ofValue;
+
+  public @Nullable ByteBuffer ofKey() {
+    return ofKey;
+  }
+
+  public @Nullable ByteBuffer ofValue() {
+    return ofValue;
+  }
 
   @Override
   public boolean visit(ByteBuffer name, @Nullable ByteBuffer bytes) {
