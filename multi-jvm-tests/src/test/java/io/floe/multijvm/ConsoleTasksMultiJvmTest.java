@@ -51,7 +51,7 @@ final class ConsoleTasksMultiJvmTest {
     browser.click("Register");
     browser.click("New version");
     browser.type("Schema", SCHEMA.formatted("long"));
-    browser.awaitText("dialog", "Not compatible");
+    browser.awaitText("dialog", "Not compatible", "Field A.name: the writer");
     CONSOLE.saveScreenshot("register");
 
     CONSOLE.open("topics/people");

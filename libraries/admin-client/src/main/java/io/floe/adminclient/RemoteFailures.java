@@ -87,7 +87,7 @@ final class RemoteFailures {
             : cause;
     // A user of the commands cannot set the producer's limit.
     String message =
-        message(root)
+        String.valueOf(message(root))
             .replace(
                 ", which is the value of the max.request.size configuration",
                 ", the most that a batch may have");

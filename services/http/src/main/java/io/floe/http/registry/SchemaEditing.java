@@ -9,6 +9,7 @@ import io.floe.model.schema.Subject;
 import io.floe.model.security.AclOperation;
 import io.floe.schemas.SchemaDefinition;
 import io.floe.schemas.Versions;
+import io.floe.schemas.registry.ConfluentMessages;
 import io.floe.schemas.registry.Registry;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +58,12 @@ final class SchemaEditing {
         new Registry.Submission(new RegistryCall(call).subject(), definition, false, 0, 0);
     if (call.isDryRun()) {
       return ApiResponse.ok(
-          new Registration(true, registry.check(submission, 0), warnings, null, null));
+          new Registration(
+              true,
+              ConfluentMessages.descriptions(registry.check(submission, 0)),
+              warnings,
+              null,
+              null));
     }
     Subject.Version version = registry.register(submission).version();
     return ApiResponse.ok(
