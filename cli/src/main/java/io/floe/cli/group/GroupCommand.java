@@ -279,14 +279,15 @@ public final class GroupCommand implements Runnable {
               json.writeEndObject();
             }
             json.writeEndArray();
-            if (share != null) {
-              share.writeConfigs(json);
-            }
+
             if (obstacles != null) {
               json.writeFieldName("obstacles");
               json.writeRawValue(
                   ControlCharacters.escape(
                       new String(io.floe.http.rest.Json.write(obstacles), StandardCharsets.UTF_8)));
+            }
+            if (share != null) {
+              share.writeConfigs(json);
             }
           });
     }
