@@ -272,6 +272,16 @@ groups:
           summary: "A table has stopped, and holds back the retention of its topic."
           runbook: docs/operating/alerts.md#floetablestopped
 
+      - alert: FloeScheduleLate
+        expr: |
+          cluster:floe_doctor_findings:max{kind=~"SCHEDULE_LATE|SCHEDULE_BLOCKED"} > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Scheduled records are not delivered on time ({{ $labels.kind }})."
+          runbook: docs/operating/alerts.md#floeschedulelate
+
       - alert: FloeTableBehind
         expr: |
           cluster:floe_doctor_findings:max{kind=~"TABLE_FAILING|TABLE_BEHIND"} > 0

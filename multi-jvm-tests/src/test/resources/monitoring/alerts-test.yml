@@ -429,6 +429,17 @@ tests:
           - {labels: '{alertname="FloeTableBehind", cluster="a", kind="TABLE_FAILING"}', value: 1}
           - {labels: '{alertname="FloeTableBehind", cluster="a", kind="TABLE_BEHIND"}', value: 1}
 
+  - name: a schedule topic is blocked
+    interval: 1m
+    input_series:
+      - series: 'floe_doctor_findings{job="floe", cluster="a", instance="n1", kind="SCHEDULE_BLOCKED", severity="ERROR"}'
+        values: 1x15
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{alertname="FloeScheduleLate", cluster="a", kind="SCHEDULE_BLOCKED"}', value: 1}
+
   - name: two tables move to another worker, and one gains error rows meanwhile
     interval: 1m
     input_series:

@@ -23,6 +23,7 @@ import io.floe.cli.process.NodeProcessException;
 import io.floe.cli.records.ConsumeCommand;
 import io.floe.cli.records.ProduceCommand;
 import io.floe.cli.recovery.MetadataCommands;
+import io.floe.cli.schedule.ScheduleCommand;
 import io.floe.cli.schema.SchemaCommand;
 import io.floe.cli.security.AclCommand;
 import io.floe.cli.security.QuotaCommand;
@@ -71,6 +72,7 @@ import picocli.CommandLine.Spec;
       SchemaCommand.class,
       MirrorCommand.class,
       TableCommand.class,
+      ScheduleCommand.class,
       GroupCommand.class,
       TransactionCommand.class,
       SecurityCommand.class,

@@ -195,4 +195,18 @@ final class ConsoleTasksMultiJvmTest {
     browser.awaitText("table", "Drain");
     CONSOLE.saveScreenshot("nodes");
   }
+
+  @Test
+  void showsWhatAScheduleTopicHasYetToDeliver() throws Exception {
+    CONSOLE.createTopic("mail", 1);
+    floe("", "topic create mail.later -c floe.schedule.target=mail");
+    floe("second\n", "produce mail.later -H floe.deliver.after=2h");
+    floe("first\n", "produce mail.later -H floe.deliver.after=1h");
+    CONSOLE.open("topics/mail.later");
+    browser.click("Schedule");
+    browser.awaitColumn("Partitions", "Pending", List.of("2"));
+    CONSOLE.saveScreenshot("schedule");
+    browser.click(browser.column("Next records", "Offset").getFirst());
+    browser.awaitText("table[aria-label=Records] tbody tr", "first");
+  }
 }

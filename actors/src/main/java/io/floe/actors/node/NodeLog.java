@@ -8,6 +8,7 @@ import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.TrafficMetrics;
 import io.floe.actors.partition.PartitionDirectory;
 import io.floe.actors.partition.ReplicaPartitions;
+import io.floe.actors.schedule.Schedulers;
 import io.floe.actors.transaction.NodeTransactions;
 import io.floe.actors.transit.Relays;
 import io.floe.api.Caller;
@@ -22,10 +23,12 @@ import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
 import io.floe.api.log.RackBytes;
+import io.floe.api.log.ScheduleStatus;
 import io.floe.api.log.SchemaValidation;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.mirror.MirrorMetadata;
 import io.floe.api.peer.PeerRpc;
+import io.floe.api.producer.OwnAppends;
 import io.floe.api.security.Security;
 import io.floe.api.table.TableMetadataLog;
 import io.floe.api.tls.TlsFiles;
@@ -150,6 +153,8 @@ final class NodeLog implements LogService, Log {
             tiering);
     this.schemaValidation = SchemaValidation.load(this::metadata, admin.schemas(), jobs);
     this.transactions = createTransactions.apply(this);
+    OwnAppends.serve(this);
+    Schedulers.start(this, partitions.schedules());
   }
 
   void publish(MetadataState applied) {
@@ -249,6 +254,11 @@ final class NodeLog implements LogService, Log {
   public CompletionStage<Long> nextProducerId(Caller caller) {
     producerIds.discardBelow(metadata.mirrors().producerIdMin());
     return producerIds.next();
+  }
+
+  @Override
+  public @Nullable ScheduleStatus schedule(Caller caller, PartitionId id) {
+    return partitions.schedule(id);
   }
 
   @Override

@@ -4,11 +4,13 @@ import io.floe.actors.transit.Passage;
 import io.floe.actors.transit.RelayedAppend;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.log.ScheduleStatus;
 import io.floe.consensus.placement.LaggingReplicas;
 import io.floe.model.PartitionId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,18 @@ import org.jspecify.annotations.Nullable;
 /// changes it.
 public final class PartitionDirectory implements RelayedAppend.Writers {
   private final ConcurrentHashMap<PartitionId, ServedPartition> served = new ConcurrentHashMap<>();
+
+  private final Map<PartitionId, ScheduleStatus> schedules = new ConcurrentHashMap<>();
+
+  /// What the scheduler of a partition has reported last; null if none runs here.
+  public @Nullable ScheduleStatus schedule(PartitionId id) {
+    return schedules.get(id);
+  }
+
+  /// The reports, for the schedulers to write.
+  public Map<PartitionId, ScheduleStatus> schedules() {
+    return schedules;
+  }
 
   public @Nullable PartitionLog get(PartitionId id) {
     return served.get(id);

@@ -2,6 +2,7 @@ package io.floe.actors.partition;
 
 import io.floe.actors.replication.DataPlane;
 import io.floe.api.log.PartitionLog;
+import io.floe.api.log.ScheduleStatus;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.core.MetadataCommand.OpenFact;
@@ -17,6 +18,7 @@ import io.floe.model.TimeBounds;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ScheduleConfigs;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.StoredProducers;
 import io.floe.model.metadata.TopicRecord;
@@ -126,6 +128,10 @@ final class RetentionCheck {
       return null;
     }
     RetentionPolicy policy = RetentionPolicy.of(state, topic, partition.index());
+    if (ScheduleConfigs.target(topic) != null) {
+      ScheduleStatus schedule = directory.schedule(id);
+      policy = policy.holding(schedule == null ? 0 : schedule.heldFrom());
+    }
     Open open = new Open(partition.last(), served.highWatermark(), policy, nowMillis);
     RetentionPlan plan =
         ArchiveRetention.plan(

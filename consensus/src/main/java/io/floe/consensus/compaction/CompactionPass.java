@@ -160,7 +160,7 @@ public final class CompactionPass {
       return "records of the partition were lost";
     }
     if (!scope.inputs().isEmpty()
-        && scope.inputs().getLast().endOffset() > metadata.tables().heldFrom(topic, id.index())) {
+        && scope.inputs().getLast().endOffset() > metadata.heldFrom(topic, id.index())) {
       return "the topic's table was rolled back";
     }
     long current = partition.compaction().generation();

@@ -10,7 +10,7 @@ import io.floe.model.metadata.TopicRecord;
 ///   size, only by what somebody asks for
 /// @param keptMillis age at which a segment expires; -1 for never
 /// @param keptBytes bytes that a partition keeps; -1 for no bound
-/// @param heldFrom the first offset that the topic's table still needs
+/// @param heldFrom the first offset that the topic's table or schedule still needs
 public record RetentionPolicy(boolean isDeleting, long keptMillis, long keptBytes, long heldFrom) {
   static final long FOR_EVER = -1;
 
@@ -33,7 +33,12 @@ public record RetentionPolicy(boolean isDeleting, long keptMillis, long keptByte
             ? new RetentionPolicy(false, FOR_EVER, FOR_EVER)
             : of(topic);
     return new RetentionPolicy(
-        set.isDeleting, set.keptMillis, set.keptBytes, state.tables().heldFrom(topic, partition));
+        set.isDeleting, set.keptMillis, set.keptBytes, state.heldFrom(topic, partition));
+  }
+
+  /// This policy, which also keeps the records from an offset on.
+  public RetentionPolicy holding(long offset) {
+    return new RetentionPolicy(isDeleting, keptMillis, keptBytes, Math.min(heldFrom, offset));
   }
 
   boolean isByTime() {

@@ -5,7 +5,6 @@ import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
-import io.floe.api.log.RegistryView;
 import io.floe.model.Exhaustive;
 import io.floe.model.PartitionId;
 import io.floe.model.metadata.FeatureLevel;
@@ -36,7 +35,7 @@ final class InNodeAppends {
   InNodeAppends(LogService node) {
     this.node = node;
     this.log = node.log();
-    admission = new Admission(log.clock());
+    admission = Admission.of(log);
   }
 
   void append(
@@ -47,10 +46,11 @@ final class InNodeAppends {
       Consumer<AppendOutcome> onAnswer) {
     FeatureLevel level = transactionalId == null ? null : log.metadata().featureLevel();
     ByteBuffer batch = Admission.copyIfMarked(topic, retained);
-    RegistryView registry = log.schemaValidation().view(subject -> true);
-    if (!Admission.decodesValues(topic) && !lastJobs.containsKey(partition.id())) {
-      Admission.Result checked = admission.check(topic, batch, level, registry);
-      if (!registry.needsQuorum(checked)) {
+    Admission.Request request = admission.request(subject -> true);
+    int index = partition.id().index();
+    if (!admission.decodesValues(topic) && !lastJobs.containsKey(partition.id())) {
+      Admission.Result checked = request.tryAdmit(topic, index, batch, level);
+      if (checked != null) {
         finish(topic, partition, transactionalId, checked, onAnswer);
         return;
       }
@@ -59,7 +59,7 @@ final class InNodeAppends {
         partition.id(),
         onAnswer,
         () -> {
-          Admission.Result checked = admission.checkBlocking(topic, batch, level, registry);
+          Admission.Result checked = request.admit(topic, index, batch, level);
           finish(topic, partition, transactionalId, checked, onAnswer);
         });
   }

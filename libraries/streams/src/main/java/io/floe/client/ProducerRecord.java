@@ -1,5 +1,9 @@
 package io.floe.client;
 
+import io.floe.model.schedule.ScheduleHeaders;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -50,5 +54,28 @@ public record ProducerRecord<K, V>(
 
   public ProducerRecord<K, V> withHeaders(List<Header> headers) {
     return new ProducerRecord<>(topic, partition, timestamp, key, value, headers);
+  }
+
+  /// This record, to be delivered to the target of its schedule topic after a delay from its
+  /// append.
+  public ProducerRecord<K, V> deliverAfter(Duration delay) {
+    if (delay.isNegative()) {
+      throw new IllegalArgumentException("delay " + delay + " is negative");
+    }
+    return withTime(Header.of(ScheduleHeaders.AFTER, delay.toString()));
+  }
+
+  /// This record, to be delivered to the target of its schedule topic at a time.
+  public ProducerRecord<K, V> deliverAt(Instant time) {
+    return withTime(Header.of(ScheduleHeaders.AT, time.toString()));
+  }
+
+  private ProducerRecord<K, V> withTime(Header time) {
+    List<Header> all = new ArrayList<>(headers);
+    all.removeIf(
+        header ->
+            header.key().equals(ScheduleHeaders.AFTER) || header.key().equals(ScheduleHeaders.AT));
+    all.add(time);
+    return withHeaders(all);
   }
 }

@@ -10,6 +10,7 @@ import io.floe.multijvm.workload.GroupWorkload;
 import io.floe.multijvm.workload.LogWorkload;
 import io.floe.multijvm.workload.MirrorWorkload;
 import io.floe.multijvm.workload.QueueWorkload;
+import io.floe.multijvm.workload.ScheduleWorkload;
 import io.floe.multijvm.workload.SchemaWorkload;
 import io.floe.multijvm.workload.TieredWorkload;
 import io.floe.multijvm.workload.TopicWorkload;
@@ -42,6 +43,7 @@ final class Workloads {
           "queues-transactions",
           "queues-compaction",
           "tiered-queues",
+          "schedules",
           "s3-log",
           TransitWorkload.LARGE,
           "schemas",
@@ -79,6 +81,7 @@ final class Workloads {
       case "thousand" -> new LogWorkload(5_000, LogWorkload.Shape.THOUSAND);
       case "transactions" -> new TransactionWorkload(50);
       case "compaction" -> new CompactionWorkload(100);
+      case "schedules" -> new ScheduleWorkload(30);
       case "queues" -> new QueueWorkload(QueueWorkload.Variant.PLAIN);
       case "queues-transactions" -> new QueueWorkload(QueueWorkload.Variant.TRANSACTIONAL);
       case "queues-compaction" -> new QueueWorkload(QueueWorkload.Variant.COMPACTED);

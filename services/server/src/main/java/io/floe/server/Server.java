@@ -8,7 +8,6 @@ import io.floe.actors.node.NodeSettings;
 import io.floe.actors.node.NodeSettingsCheck;
 import io.floe.actors.node.NodeStartException;
 import io.floe.api.admin.Loggers;
-import io.floe.api.producer.OwnAppends;
 import io.floe.api.spi.GatewayProvider;
 import io.floe.api.spi.ListenException;
 import io.floe.api.spi.MirrorProvider;
@@ -85,7 +84,7 @@ public final class Server implements AutoCloseable {
       ServerSecurity.reportPorts(api, settings, listeners);
       mirrors = startMirrors(node, api, settings);
       startTables(node, api, settings);
-      OwnAppends.serve(node.log());
+
       serve(listeners, api);
       isStarted = true;
       return new Server(node, api, listeners, mirrors, settings);

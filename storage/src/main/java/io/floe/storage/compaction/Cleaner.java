@@ -5,6 +5,7 @@ import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchReader;
 import io.floe.model.batch.CodecUnavailableException;
 import io.floe.model.batch.InvalidBatchException;
+import io.floe.model.batch.KeyHash;
 import io.floe.model.batch.RecordCursor;
 import io.floe.model.compaction.CleaningRule;
 import io.floe.model.compaction.RecordFate;

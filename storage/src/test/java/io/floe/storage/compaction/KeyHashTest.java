@@ -2,6 +2,7 @@ package io.floe.storage.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.model.batch.KeyHash;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Map;

@@ -18,12 +18,16 @@ import io.floe.model.batch.RecordRules;
 import io.floe.model.batch.RecordValidation;
 import io.floe.model.batch.ValueCheck;
 import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.ScheduleConfigs;
 import io.floe.model.metadata.TopicRecord;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +52,9 @@ public final class Admission {
   private final int batchBytesMax;
   private final ClusterClock clock;
 
+  /// Null if this admission knows neither schemas nor other topics.
+  private final @Nullable Log log;
+
   /// With the limits of the topics alone.
   public Admission(ClusterClock clock) {
     this(Integer.MAX_VALUE, clock);
@@ -55,8 +62,65 @@ public final class Admission {
 
   /// @param batchBytesMax the edge's own limit for all topics
   public Admission(int batchBytesMax, ClusterClock clock) {
+    this(batchBytesMax, clock, null);
+  }
+
+  private Admission(int batchBytesMax, ClusterClock clock, @Nullable Log log) {
     this.batchBytesMax = batchBytesMax;
     this.clock = clock;
+    this.log = log;
+  }
+
+  /// For the batches of producers, with the limits of the topics alone.
+  public static Admission of(Log log) {
+    return of(log, Integer.MAX_VALUE);
+  }
+
+  /// For the batches of producers, with a listener's own limit.
+  public static Admission of(Log log, int batchBytesMax) {
+    return new Admission(batchBytesMax, log.clock(), log);
+  }
+
+  /// The entry for the batches of one produce request.
+  ///
+  /// @param maySee whether an error may tell the producer about a subject and its schemas
+  public Request request(Predicate<String> maySee) {
+    return new Request(Objects.requireNonNull(log).schemaValidation().view(maySee));
+  }
+
+  /// Checks the batches of one produce request, which share one read of the schema registry.
+  ///
+  /// Thread-safety: one thread at a time.
+  public final class Request {
+    private final RegistryView registry;
+
+    private Request(RegistryView registry) {
+      this.registry = registry;
+    }
+
+    /// As [Admission#check(TopicRecord,ByteBuffer,FeatureLevel)], with every rule of the topic. It
+    /// waits for the quorum if the batch needs that, and holds no decompressor meanwhile.
+    public Result admit(
+        TopicRecord topic, int partition, ByteBuffer batch, @Nullable FeatureLevel level) {
+      Result result = tryAdmit(topic, partition, batch, level);
+      if (result != null) {
+        return result;
+      }
+      askQuorum().join();
+      return check(topic, partition, batch, level, registry);
+    }
+
+    /// As [#admit], but null instead of a wait: call it again after [#askQuorum].
+    public @Nullable Result tryAdmit(
+        TopicRecord topic, int partition, ByteBuffer batch, @Nullable FeatureLevel level) {
+      Result result = check(topic, partition, batch, level, registry);
+      return registry.needsQuorum(result) ? null : result;
+    }
+
+    /// Completes normally even without a quorum, on a thread that must not block.
+    public CompletableFuture<Void> askQuorum() {
+      return registry.askQuorum();
+    }
   }
 
   /// What the check says.
@@ -220,8 +284,15 @@ public final class Admission {
   }
 
   /// Whether [#check] decodes the values of the topic's batches, which can take as long.
-  public static boolean decodesValues(TopicRecord topic) {
-    return TopicRules.decodesValues(topic);
+  public boolean decodesValues(TopicRecord topic) {
+    TopicRecord target = targetOf(topic);
+    return TopicRules.decodesValues(target == null ? topic : target);
+  }
+
+  /// Null unless the topic is a schedule topic whose target exists.
+  private @Nullable TopicRecord targetOf(TopicRecord topic) {
+    String name = ScheduleConfigs.target(topic);
+    return name == null || log == null ? null : log.metadata().topic(name);
   }
 
   /// As [#check], for a caller that may send the same buffer again. [#check] would leave it marked
@@ -232,7 +303,7 @@ public final class Admission {
 
   /// Checks a batch of a node's own transaction against the topic's [CopyRules].
   public Result checkCopies(TopicRecord topic, ByteBuffer batch, FeatureLevel level) {
-    return check(CopyRules.withoutSizeLimits(topic), batch, level);
+    return checkBatch(CopyRules.withoutRules(topic), batch, level, null);
   }
 
   /// The buffer to check in place of one that may be sent again; see [#checkRetained].
@@ -240,18 +311,6 @@ public final class Admission {
     return TopicRules.isLogAppendTime(topic) && !needsRecompression(topic, batch)
         ? ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip()
         : batch;
-  }
-
-  /// As [#check(TopicRecord,ByteBuffer,FeatureLevel,RegistryView)], but waits for the quorum if the
-  /// batch needs it. It holds no decompressor meanwhile.
-  public Result checkBlocking(
-      TopicRecord topic, ByteBuffer batch, @Nullable FeatureLevel level, RegistryView registry) {
-    Result result = check(topic, batch, level, registry);
-    if (!registry.needsQuorum(result)) {
-      return result;
-    }
-    registry.askQuorum().join();
-    return check(topic, batch, level, registry);
   }
 
   /// Says whether a batch may be appended to the topic, and may change its header and CRC in place:
@@ -265,28 +324,48 @@ public final class Admission {
     return check(topic, batch, null);
   }
 
-  /// As [#check(TopicRecord,ByteBuffer)], which refuses transactional batches.
+  /// As [#check(TopicRecord,ByteBuffer)], which refuses transactional batches. Both refuse every
+  /// batch of a schedule topic or of one with `floe.schema.validation`, which need a [Request].
   ///
   /// @param level the cluster's feature level if the request has a transactional id, else null
   public Result check(TopicRecord topic, ByteBuffer batch, @Nullable FeatureLevel level) {
-    return check(topic, batch, level, SchemaValidation.UNAVAILABLE.view(subject -> false));
+    return check(topic, -1, batch, level, SchemaValidation.UNAVAILABLE.view(subject -> false));
   }
 
-  /// As [#check(TopicRecord,ByteBuffer,FeatureLevel)], which refuses every batch of a topic with
-  /// `floe.schema.validation`.
-  public Result check(
-      TopicRecord topic, ByteBuffer batch, @Nullable FeatureLevel level, RegistryView registry) {
-    if (!TopicRules.checksValues(topic)) {
+  private Result check(
+      TopicRecord topic,
+      int partition,
+      ByteBuffer batch,
+      @Nullable FeatureLevel level,
+      RegistryView registry) {
+    String targetName = ScheduleConfigs.target(topic);
+    if (targetName == null && !TopicRules.checksValues(topic)) {
       return checkBatch(topic, batch, level, null);
     }
-    try (ValueCheck values = registry.open(topic)) {
-      if (values == null) {
+    TopicRecord target = targetOf(topic);
+    if (targetName != null && target == null) {
+      return invalid("the target " + targetName + " of this schedule topic does not exist");
+    }
+    TopicRecord rules = target == null ? topic : ScheduleCheck.rules(topic, target);
+    boolean checksValues = TopicRules.checksValues(rules);
+    try (ValueCheck values = checksValues ? registry.open(rules) : null) {
+      if (checksValues && values == null) {
         return invalid(
             "the topic has floe.schema.validation, which needs io.floe:floe-schemas on the class"
                 + " path of the partition's leader");
       }
-      Result result = checkBatch(topic, batch, level, values);
-      return values.hasMissedSchema() && !registry.isConfirmed() ? new Unconfirmed() : result;
+      Result result =
+          checkBatch(
+              rules,
+              batch,
+              level,
+              target == null
+                  ? values
+                  : new ScheduleCheck(
+                      topic, partition, target, clock.now().latestMillis(), values));
+      return values != null && values.hasMissedSchema() && !registry.isConfirmed()
+          ? new Unconfirmed()
+          : result;
     }
   }
 

@@ -4,6 +4,7 @@ import io.floe.model.metadata.TableConfigs;
 import io.floe.model.metadata.TopicConfig;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
+import java.util.List;
 
 /// The rules of a topic for a record that a node copies into it. Such a record was admitted once,
 /// and a refusal would hold up those behind it.
@@ -23,7 +24,20 @@ public final class CopyRules {
     return with(topic, TableConfigs.SCHEMA_VALIDATION, TableConfigs.OFF);
   }
 
-  private static TopicRecord with(TopicRecord topic, TopicConfig config, String value) {
+  /// As [#withoutSizeLimits], and with no rule about keys or timestamps.
+  static TopicRecord withoutRules(TopicRecord topic) {
+    TopicRecord rules = with(withoutSizeLimits(topic), TopicConfigs.CLEANUP_POLICY, "delete");
+    for (TopicConfig limit :
+        List.of(
+            TopicConfigs.MESSAGE_TIMESTAMP_BEFORE_MAX_MS,
+            TopicConfigs.MESSAGE_TIMESTAMP_AFTER_MAX_MS,
+            TopicConfigs.MESSAGE_TIMESTAMP_DIFFERENCE_MAX_MS)) {
+      rules = with(rules, limit, String.valueOf(Long.MAX_VALUE));
+    }
+    return rules;
+  }
+
+  static TopicRecord with(TopicRecord topic, TopicConfig config, String value) {
     return new TopicRecord(
         topic.id(),
         topic.name(),

@@ -30,6 +30,11 @@ public interface Log extends MetadataView {
     return null;
   }
 
+  /// The state of a schedule partition; null unless this node leads it.
+  default @Nullable ScheduleStatus schedule(Caller caller, PartitionId id) {
+    return null;
+  }
+
   /// Allocates a producer id that is unique in the cluster, forever. Fails with
   /// `AccessDeniedException` for a caller that may write no topic.
   CompletionStage<Long> nextProducerId(Caller caller);

@@ -151,6 +151,19 @@ public enum Metric {
   TABLE_FILES(Type.GAUGE, "Data and delete files of the table's current snapshot.", "table"),
   TABLE_SIZE_BYTES(Type.GAUGE, "Size of the files of the table's current snapshot.", "table"),
 
+  // Schedules
+  SCHEDULE_PENDING_RECORDS(
+      Type.GAUGE,
+      "Scheduled records that are not delivered yet, as far as they fit in memory.",
+      "topic"),
+  SCHEDULE_NEXT_DUE_SECONDS(Type.GAUGE, "Time until the earliest pending record is due.", "topic"),
+  SCHEDULE_LATE_SECONDS(Type.GAUGE, "Time for which a pending record has been due.", "topic"),
+  SCHEDULE_HELD_BYTES(
+      Type.GAUGE, "Estimated size of the log that pending records keep from retention.", "topic"),
+  SCHEDULE_UNSCANNED_RECORDS(
+      Type.GAUGE, "Offsets that the scan for pending records has yet to pass.", "topic"),
+  SCHEDULE_DELIVERED_RECORDS(Type.COUNTER, "Scheduled records that were delivered.", "topic"),
+
   // Store
   STORE_QUEUE_DURATION_SECONDS(
       Type.HISTOGRAM,

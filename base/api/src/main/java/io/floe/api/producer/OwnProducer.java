@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 /// Errors: [TransactionException]. After one, the outcome is unknown, and the producer must not be
 /// used again; the next producer with its id settles the transaction.
 public final class OwnProducer {
+  /// The beginning of the transactional ids of nodes, which no client may use on a secured cluster.
+  public static final String ID_PREFIX = "__floe_";
+
   /// Consumers that read committed wait this long for a transaction whose node has died, unless its
   /// id is used again.
   private static final int TIMEOUT_MILLIS = 30_000;
@@ -73,15 +76,11 @@ public final class OwnProducer {
 
   /// Fences the id's earlier producers. When it returns, their transaction has ended in every
   /// partition.
-  public OwnProducer(LogService node, String transactionalId) {
+  public OwnProducer(LogService node, String name) {
     this.node = node;
-    this.id = transactionalId;
+    this.id = ID_PREFIX + name;
     int timeoutMillis = Math.min(TIMEOUT_MILLIS, node.transactions().config().timeoutMillisMax());
-    identity =
-        repeat(
-            () ->
-                node.transactions()
-                    .initProducer(Caller.NODE, transactionalId, timeoutMillis, null));
+    identity = repeat(() -> node.transactions().initProducer(Caller.NODE, id, timeoutMillis, null));
   }
 
   /// Writes records in the open transaction, or in a new one, and returns when they are replicated.

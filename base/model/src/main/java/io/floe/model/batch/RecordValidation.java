@@ -77,7 +77,9 @@ public final class RecordValidation {
         maxTimestamp = Math.max(maxTimestamp, cursor.timestamp());
         boolean isValid = violations == null || violations.check(cursor, index);
         String problem =
-            values != null && isValid && cursor.hasValue() ? values.problem(cursor) : null;
+            values != null && isValid && (cursor.hasValue() || values.checksTombstones())
+                ? values.problem(cursor)
+                : null;
         if (problem != null) {
           violations = violations == null ? new Violations(rules) : violations;
           violations.invalidValue(index, problem);

@@ -14,6 +14,11 @@ public interface ValueCheck extends AutoCloseable {
   /// value, a check may skip the others.
   @Nullable String problem(RecordCursor record);
 
+  /// Whether [#problem] is also asked about records whose value is null.
+  default boolean checksTombstones() {
+    return false;
+  }
+
   /// Whether it decodes the values, which can take seconds.
   boolean isSlow();
 

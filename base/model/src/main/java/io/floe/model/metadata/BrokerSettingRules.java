@@ -134,9 +134,10 @@ public final class BrokerSettingRules {
       // Removing such a default would have to delete the evicted records of all topics.
       return name + "=true cannot be a default: set it for each topic";
     }
-    if (List.of(TableConfigs.TABLE, TableConfigs.CATALOG).contains(synonym.config())
+    if ((List.of(TableConfigs.TABLE, TableConfigs.CATALOG).contains(synonym.config())
+            || ScheduleConfigs.contains(topicName))
         && !rules.normalized(topicName, converted).equals(synonym.config().defaultValue())) {
-      // Each table needs its own check of rights, of the store and of the catalog.
+      // Each table or schedule needs its own check of rights, and of where it writes.
       return name + " cannot have a default: set it for each topic";
     }
     // Kafka refuses this too. Elsewhere 0 often means no limit.

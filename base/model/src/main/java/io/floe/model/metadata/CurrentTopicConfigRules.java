@@ -36,7 +36,7 @@ final class CurrentTopicConfigRules extends TopicConfigRules {
 
   private CurrentTopicConfigRules(FeatureLevel level) {
     super(
-        Stream.of(TopicConfigs.ALL, IgnoredTopicConfigs.ALL, TableConfigs.ALL)
+        Stream.of(TopicConfigs.ALL, IgnoredTopicConfigs.ALL, TableConfigs.ALL, ScheduleConfigs.ALL)
             .flatMap(List::stream)
             .filter(config -> level.isAtLeast(config.level()))
             .toList());
@@ -57,6 +57,9 @@ final class CurrentTopicConfigRules extends TopicConfigRules {
     }
     if (problem == null) {
       problem = TableConfigRules.combinationProblem(topic);
+    }
+    if (problem == null) {
+      problem = ScheduleConfigRules.combinationProblem(topic);
     }
     long minLag = topic.number(TopicConfigs.MIN_COMPACTION_LAG_MS);
     long maxLag = topic.number(TopicConfigs.MAX_COMPACTION_LAG_MS);
@@ -84,6 +87,9 @@ final class CurrentTopicConfigRules extends TopicConfigRules {
       return KAFKA_VERSION.matcher(parsed).matches()
           ? null
           : setting(config, value) + " is not a Kafka version such as 2.8 or 3.0-IV1";
+    }
+    if (config.equals(ScheduleConfigs.TARGET)) {
+      return ScheduleConfigRules.nameProblem(parsed);
     }
     if (config.equals(TableConfigs.CATALOG)) {
       return TableConfigRules.catalogProblem(parsed);

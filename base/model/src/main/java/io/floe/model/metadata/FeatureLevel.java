@@ -81,7 +81,10 @@ public enum FeatureLevel {
       "Topics can have Iceberg tables (floe.table) and schema validation (floe.schema.validation)."),
 
   /// Every format and rule that release 0.5.0 adds.
-  RELEASE_0_5(12, "Topics accept floe.transit=store, and replicate through the object store.");
+  RELEASE_0_5(
+      12,
+      "Topics accept floe.transit=store, and replicate through the object store.",
+      "Topics can schedule records (floe.schedule.target), and dead letters can be replayed.");
 
   /// The highest level that this release supports.
   public static final FeatureLevel HIGHEST = RELEASE_0_5;

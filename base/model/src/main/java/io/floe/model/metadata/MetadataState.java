@@ -403,4 +403,10 @@ public final class MetadataState {
       return new MetadataState(this);
     }
   }
+
+  /// The first offset of a partition that retention and compaction must leave alone, as far as the
+  /// metadata knows, or `Long.MAX_VALUE`. The leader of a schedule partition lowers it.
+  public long heldFrom(TopicRecord topic, int partition) {
+    return tables().heldFrom(topic, partition);
+  }
 }

@@ -35,8 +35,10 @@ import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.ScheduleConfigs;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
+import io.floe.model.security.AclOperation;
 import io.floe.model.security.Resource;
 import io.floe.model.security.ResourceType;
 import io.floe.security.audit.AuditEvent.Outcome;
@@ -102,7 +104,14 @@ public final class GuardedAdmin implements Admin {
             .formatted(
                 topic.partitions(), topic.replicationFactor(), new TreeMap<>(topic.configs()));
     boolean isAllowed = guard.access().authorizeCreate(caller, topic.name());
-    Check create = Guard.check(isAllowed, caller, CREATE, ResourceType.TOPIC);
+    String target = ScheduleConfigs.TARGET.valueIn(topic.configs()).strip();
+    Check create =
+        Guard.check(isAllowed, caller, CREATE, ResourceType.TOPIC)
+            .and(
+                () ->
+                    target.isEmpty()
+                        ? Check.PASSED
+                        : guard.need(caller, AclOperation.WRITE, Resource.topic(target)));
     return change(
         TableTarget.of(topic.configs()).needsClusterRight(null)
             ? create.and(() -> guard.needOnCluster(caller, ALTER))

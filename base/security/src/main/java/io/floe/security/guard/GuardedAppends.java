@@ -12,6 +12,7 @@ import io.floe.model.security.Resource;
 import io.floe.model.security.ResourceType;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Asks for the caller's rights at each append, to a partition or to a relay.
 interface GuardedAppends extends AppendTarget {
@@ -23,7 +24,11 @@ interface GuardedAppends extends AppendTarget {
 
   Resource topic();
 
-  record Relay(AppendTarget log, Access access, Caller caller, Resource topic)
+  /// The target if the topic is a schedule topic, whose records need the right to write both.
+  @Nullable Resource target();
+
+  record Relay(
+      AppendTarget log, Access access, Caller caller, Resource topic, @Nullable Resource target)
       implements GuardedAppends {}
 
   @Override
@@ -76,10 +81,15 @@ interface GuardedAppends extends AppendTarget {
   default AppendResult deniedAppend(ResourceType type) {
     return new AppendResult.Refused(
         AppendResult.Reason.NOT_AUTHORIZED,
-        String.valueOf(AccessDeniedException.of(caller(), AclOperation.WRITE, type).getMessage()));
+        String.valueOf(AccessDeniedException.of(caller(), AclOperation.WRITE, type).getMessage())
+            + (target() == null || type != ResourceType.TOPIC
+                ? ""
+                : ", and on the target of a schedule topic"));
   }
 
-  private boolean mayWrite() {
-    return access().authorize(caller(), AclOperation.WRITE, topic());
+  default boolean mayWrite() {
+    Resource target = target();
+    return access().authorize(caller(), AclOperation.WRITE, topic())
+        && (target == null || access().authorize(caller(), AclOperation.WRITE, target));
   }
 }

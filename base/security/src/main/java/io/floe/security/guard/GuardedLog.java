@@ -7,6 +7,7 @@ import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
 import io.floe.api.log.RackBytes;
+import io.floe.api.log.ScheduleStatus;
 import io.floe.api.log.SchemaValidation;
 import io.floe.api.security.Access;
 import io.floe.model.ClusterClock;
@@ -16,6 +17,7 @@ import io.floe.model.TopicId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ScheduleConfigs;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.Resource;
@@ -56,7 +58,22 @@ public final class GuardedLog implements Log {
     TopicRecord topic = log.metadata().topic(id.topic());
     return relay == null || topic == null
         ? null
-        : new GuardedAppends.Relay(relay, access, caller, Resource.topic(topic.name()));
+        : new GuardedAppends.Relay(
+            relay, access, caller, Resource.topic(topic.name()), target(topic));
+  }
+
+  private static @Nullable Resource target(TopicRecord topic) {
+    String name = ScheduleConfigs.target(topic);
+    return name == null ? null : Resource.topic(name);
+  }
+
+  @Override
+  public @Nullable ScheduleStatus schedule(Caller caller, PartitionId id) {
+    TopicRecord topic = log.metadata().topic(id.topic());
+    return topic != null
+            && access.authorize(caller, AclOperation.DESCRIBE, Resource.topic(topic.name()))
+        ? log.schedule(caller, id)
+        : null;
   }
 
   private @Nullable PartitionLog guarded(Caller caller, PartitionId id, PartitionLog partition) {
@@ -74,7 +91,7 @@ public final class GuardedLog implements Log {
             || access.grants(caller, AclOperation.READ, resource)
             || access.grants(caller, AclOperation.WRITE, resource)
             || access.authorize(caller, AclOperation.DESCRIBE, resource);
-    return maySee ? new GuardedPartition(partition, access, caller, resource) : null;
+    return maySee ? new GuardedPartition(partition, access, caller, resource, target(topic)) : null;
   }
 
   @Override

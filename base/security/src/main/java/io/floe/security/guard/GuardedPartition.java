@@ -27,12 +27,13 @@ import org.jspecify.annotations.Nullable;
 
 /// A partition that asks for its caller's rights at each append, read and search, so that a handle
 /// that is kept follows the ACLs. Two handles of one partition and caller are equal.
-record GuardedPartition(PartitionLog log, Access access, Caller caller, Resource topic)
+record GuardedPartition(
+    PartitionLog log, Access access, Caller caller, Resource topic, @Nullable Resource target)
     implements PartitionLog, GuardedAppends {
 
   @Override
   public void append(ByteBuffer batch, BatchInfo info, Consumer<AppendResult> onResult) {
-    if (may(AclOperation.WRITE)) {
+    if (mayWrite()) {
       log.append(batch, info, onResult);
     } else {
       onResult.accept(deniedAppend(ResourceType.TOPIC));

@@ -5,6 +5,7 @@ import static io.floe.model.security.AclOperation.READ;
 import static io.floe.model.security.AclOperation.WRITE;
 
 import io.floe.api.Caller;
+import io.floe.api.producer.OwnProducer;
 import io.floe.api.transaction.OffsetsParticipant;
 import io.floe.api.transaction.TransactionConfig;
 import io.floe.api.transaction.Transactions;
@@ -12,6 +13,7 @@ import io.floe.api.transaction.Verifier;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.security.Resource;
+import io.floe.model.security.ResourceType;
 import io.floe.model.transaction.ProducerIdentity;
 import io.floe.model.transaction.TransactionDescription;
 import java.util.List;
@@ -128,6 +130,10 @@ public final class GuardedTransactions implements Transactions {
   }
 
   private Guard.Check needWrite(Caller caller, String transactionalId) {
+    if (transactionalId.startsWith(OwnProducer.ID_PREFIX) && !guard.isExempt(caller)) {
+      // A client could otherwise commit half of a node's transaction.
+      return Guard.check(false, caller, WRITE, ResourceType.TRANSACTIONAL_ID);
+    }
     return guard.need(caller, WRITE, Resource.transactionalId(transactionalId));
   }
 

@@ -446,6 +446,8 @@ class GuardRulesTest {
               .needs(DESCRIBE, TOPIC)
               .or(READ, TOPIC)
               .or(WRITE, TOPIC),
+          new Rule("Log.schedule", a -> a.node.log().schedule(a.me, PARTITION))
+              .needs(DESCRIBE, TOPIC),
           new Rule("Log.replica", a -> a.node.log().replica(a.me, PARTITION))
               .needs(DESCRIBE, TOPIC)
               .or(READ, TOPIC)

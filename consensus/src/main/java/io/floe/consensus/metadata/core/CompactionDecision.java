@@ -71,7 +71,7 @@ final class CompactionDecision {
         end = committed.output().sealed().endOffset();
       }
     }
-    if (end > state.tables().heldFrom(topic, partition)) {
+    if (end > state.heldFrom(topic, partition)) {
       return new Decision.Refused(
           conflict("table " + topic.name() + " has not reached offset " + end));
     }

@@ -45,6 +45,8 @@ import io.floe.model.metadata.NodeLoad;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.ReservedTopic;
+import io.floe.model.metadata.ScheduleConfigRules;
+import io.floe.model.metadata.ScheduleConfigs;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.SegmentState;
 import io.floe.model.metadata.TableConfigRules;
@@ -88,7 +90,24 @@ public final class MetadataMachine {
     if (tooEarly != null) {
       return new Decision.Refused(tooEarly);
     }
-    return RewriteCancellations.addedTo(state, decideAtLevel(state, command, rules));
+    Decision decision = decideAtLevel(state, command, rules);
+    String ofTarget =
+        decision instanceof Decision.Accepted ? scheduleTargetProblem(state, command) : null;
+    return ofTarget != null
+        ? refused(INVALID_CONFIG, ofTarget)
+        : RewriteCancellations.addedTo(state, decision);
+  }
+
+  /// A mirror skips this: it may create a schedule topic before its target, which may have grown.
+  private static @Nullable String scheduleTargetProblem(
+      MetadataState state, MetadataCommand command) {
+    if (!(command instanceof CreateTopic create) || state.topic(create.id()) != null) {
+      return null;
+    }
+    String target = ScheduleConfigs.TARGET.valueIn(create.configs()).strip();
+    return target.isEmpty()
+        ? null
+        : ScheduleConfigRules.creationProblem(state, create.name(), target, create.partitions());
   }
 
   static Decision decideAtLevel(MetadataState state, MetadataCommand command) {
@@ -337,6 +356,7 @@ public final class MetadataMachine {
       }
       configs.put(config.getKey(), rules.normalized(config.getKey(), config.getValue()));
     }
+    ScheduleConfigRules.pin(configs);
     TopicRecord topic =
         new TopicRecord(
                 command.id(),
@@ -413,8 +433,9 @@ public final class MetadataMachine {
               + " is not more");
     }
     String ofTable = TableConfigRules.growthProblem(state.tables(), topic, command.partitions());
-    if (ofTable != null) {
-      return refused(INVALID_PARTITIONS, ofTable);
+    String ofFeature = ofTable != null ? ofTable : ScheduleConfigRules.growthProblem(topic);
+    if (ofFeature != null) {
+      return refused(INVALID_PARTITIONS, ofFeature);
     }
     Refusal problem = partitionsProblem(state, command.partitions(), present);
     int count = command.partitions() - present;
@@ -503,7 +524,10 @@ public final class MetadataMachine {
         altered = next;
       }
     }
-    String combination = rules.combinationProblem(altered);
+    String combination = ScheduleConfigRules.changeProblem(state, topic, altered);
+    if (combination == null) {
+      combination = rules.combinationProblem(altered);
+    }
     if (combination == null) {
       combination = TableConfigRules.changeProblem(state.tables(), altered);
     }
@@ -517,7 +541,7 @@ public final class MetadataMachine {
     MetadataEvent event =
         new MetadataEvent.TopicConfigsAltered(topic.id(), changes, isFactorNew ? factor : null);
     return topic.isTiered() && !altered.isTiered()
-        ? TieringDecision.disable(state.tables(), topic, altered, event)
+        ? TieringDecision.disable(state, topic, altered, event)
         : accepted(event);
   }
 

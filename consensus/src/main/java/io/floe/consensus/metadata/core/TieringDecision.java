@@ -6,8 +6,8 @@ import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.RemoteSegment;
+import io.floe.model.metadata.ScheduleConfigs;
 import io.floe.model.metadata.SegmentRecord;
-import io.floe.model.metadata.TableState;
 import io.floe.model.metadata.TieringState;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
@@ -264,7 +264,7 @@ final class TieringDecision {
   ///
   /// @param altered the change of the settings, which the result includes
   static Decision disable(
-      TableState tables, TopicRecord topic, TopicRecord after, MetadataEvent altered) {
+      MetadataState state, TopicRecord topic, TopicRecord after, MetadataEvent altered) {
     if (!Boolean.parseBoolean(after.config(TopicConfigs.REMOTE_LOG_DELETE_ON_DISABLE))) {
       return invalid(
           "remote.storage.enable=false deletes the evicted records of topic "
@@ -279,6 +279,12 @@ final class TieringDecision {
       while (first > 0 && !chain.get(first - 1).isEvicted()) {
         first--;
       }
+      if (first > 0 && ScheduleConfigs.target(topic) != null) {
+        return invalid(
+            "schedule topic "
+                + topic.name()
+                + " has evicted segments, whose records may be pending, so it must stay tiered");
+      }
       if (first > 0 && topic.isCompacted()) {
         return invalid(
             "topic "
@@ -288,7 +294,7 @@ final class TieringDecision {
       if (first > 0) {
         long start = Math.max(partition.logStartOffset(), chain.get(first).baseOffset());
         if (start
-            > Math.max(partition.logStartOffset(), tables.heldFrom(after, partition.index()))) {
+            > Math.max(partition.logStartOffset(), state.heldFrom(after, partition.index()))) {
           return invalid(
               "the table of topic "
                   + topic.name()

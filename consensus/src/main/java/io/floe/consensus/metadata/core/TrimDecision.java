@@ -183,7 +183,7 @@ final class TrimDecision {
     TopicRecord topic = state.topic(item.partition().topic());
     return topic == null || item.topicVersion() == -1
         ? Long.MAX_VALUE
-        : state.tables().heldFrom(topic, item.partition().index());
+        : state.heldFrom(topic, item.partition().index());
   }
 
   /// Whether a segment lies wholly below an offset.

@@ -1,10 +1,13 @@
 package io.floe.gateway.walrus;
 
 import io.floe.api.Caller;
+import io.floe.api.log.MetadataView;
 import io.floe.api.security.Access;
 import io.floe.api.security.AccessDeniedException;
 import io.floe.api.security.Quotas;
 import io.floe.api.security.Security;
+import io.floe.model.metadata.ScheduleConfigs;
+import io.floe.model.metadata.TopicRecord;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.QuotaKind;
 import io.floe.model.security.Resource;
@@ -22,8 +25,10 @@ final class CommandAccess {
 
   private final Access access;
   private final Quotas quotas;
+  private final MetadataView cluster;
 
-  CommandAccess(Security security) {
+  CommandAccess(Security security, MetadataView cluster) {
+    this.cluster = cluster;
     this.access = security.access();
     this.quotas = security.quotas();
   }
@@ -38,7 +43,14 @@ final class CommandAccess {
           access.authorizeCreate(caller, register.topic())
               ? null
               : denied(caller, AclOperation.CREATE, ResourceType.TOPIC);
-      case WalrusCommand.Put put -> check(caller, AclOperation.WRITE, Resource.topic(put.topic()));
+      case WalrusCommand.Put put -> {
+        Reply denial = check(caller, AclOperation.WRITE, Resource.topic(put.topic()));
+        TopicRecord topic = cluster.metadata().topic(put.topic());
+        String target = topic == null ? null : ScheduleConfigs.target(topic);
+        yield denial == null && target != null
+            ? check(caller, AclOperation.WRITE, Resource.topic(target))
+            : denial;
+      }
       case WalrusCommand.Get get -> {
         Reply denial = check(caller, AclOperation.READ, Resource.topic(get.topic()));
         yield denial == null ? check(caller, AclOperation.READ, CURSORS) : denial;

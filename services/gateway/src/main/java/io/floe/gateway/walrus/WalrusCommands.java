@@ -47,7 +47,7 @@ final class WalrusCommands {
     this.log = node.log();
     this.admin = node.admin();
     this.jobs = node.jobs();
-    this.access = new CommandAccess(node.security());
+    this.access = new CommandAccess(node.security(), node.log());
     this.settings = settings;
     this.counters = counters;
     this.connections = here.connections();

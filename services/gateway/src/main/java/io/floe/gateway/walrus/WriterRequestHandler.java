@@ -8,7 +8,6 @@ import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
-import io.floe.api.log.RegistryView;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerService;
 import io.floe.model.NodeId;
@@ -71,7 +70,7 @@ public final class WriterRequestHandler implements AutoCloseable {
 
   private WriterRequestHandler(Log log, PeerRpc peers, Jobs jobs, CursorStore store) {
     this.log = log;
-    this.admission = new Admission(log.clock());
+    this.admission = Admission.of(log);
     this.jobs = jobs;
     this.store = store;
     this.connections = new Connections(log, peers);
@@ -181,9 +180,10 @@ public final class WriterRequestHandler implements AutoCloseable {
   private WriterReply append(TopicRecord topic, PartitionLog partition, ByteBuffer batch) {
     CompletableFuture<AppendResult> result = new CompletableFuture<>();
     // All that is known of the client here is that it may write this topic.
-    RegistryView registry =
-        log.schemaValidation().view(subject -> SubjectNames.topic(subject).equals(topic.name()));
-    switch (admission.checkBlocking(topic, Admission.copyIfMarked(topic, batch), null, registry)) {
+    Admission.Request entry =
+        admission.request(subject -> SubjectNames.topic(subject).equals(topic.name()));
+    switch (entry.admit(
+        topic, partition.id().index(), Admission.copyIfMarked(topic, batch), null)) {
       case Admission.Unconfirmed unconfirmed -> result.complete(unconfirmed.result());
       case Admission.Refused refused -> {
         partition.countInvalid();

@@ -9,6 +9,7 @@ import io.floe.http.v1.admin.MirrorRoutes;
 import io.floe.http.v1.admin.TableRoutes;
 import io.floe.http.v1.groups.GroupRoutes;
 import io.floe.http.v1.records.RecordRoutes;
+import io.floe.http.v1.records.ScheduleRoutes;
 import io.floe.http.v1.security.SecurityRoutes;
 import io.floe.http.v1.transactions.TransactionRoutes;
 import io.floe.security.settings.SecuritySettings;
@@ -37,6 +38,7 @@ public final class Routes {
     routes.addAll(Route.allOnKafka(MirrorRoutes.all()));
     routes.addAll(Route.allOnKafka(TableRoutes.all()));
     routes.addAll(RecordRoutes.all());
+    routes.addAll(Route.allOnKafka(ScheduleRoutes.all()));
     routes.addAll(Route.allOnKafka(GroupRoutes.all()));
     routes.addAll(Route.allOnKafka(TransactionRoutes.all()));
     routes.addAll(Route.allOnKafka(SubjectOverview.routes()));

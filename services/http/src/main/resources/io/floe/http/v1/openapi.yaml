@@ -15,6 +15,7 @@ tags:
   - name: Transactions
   - name: Schemas
   - name: Mirrors
+  - name: Schedules
   - name: Tables
   - name: Security
   - name: Diagnostics
@@ -2170,6 +2171,39 @@ paths:
               schema: {$ref: "#/components/schemas/MirrorVerification"}
         default: {$ref: "#/components/responses/Problem"}
 
+  # Schedules
+
+  /v1/schedules:
+    get:
+      tags: [Schedules]
+      operationId: listSchedules
+      summary: List the schedule topics
+      parameters:
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: A page of schedule topics, by name.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SchedulePage"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/schedules/{topic}:
+    get:
+      tags: [Schedules]
+      operationId: getSchedule
+      summary: Show what a schedule topic has yet to deliver
+      parameters:
+        - $ref: "#/components/parameters/topic"
+      responses:
+        "200":
+          description: The schedule topic.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Schedule"}
+        default: {$ref: "#/components/responses/Problem"}
+
   # Tables
 
   /v1/tables:
@@ -2834,7 +2868,7 @@ components:
     Topic:
       type: object
       required:
-        [name, id, internal, compacted, sparse, tiered, partitions, replicationFactor, replicas,
+        [name, id, internal, compacted, sparse, tiered, scheduled, partitions, replicationFactor, replicas,
          configs, authorizedOperations]
       properties:
         name: {type: string}
@@ -2842,6 +2876,7 @@ components:
         internal: {type: boolean}
         compacted: {type: boolean, description: Compaction applies to it.}
         tiered: {type: boolean, description: Its segments may be in the object store.}
+        scheduled: {type: boolean, description: It is a schedule topic.}
         sparse:
           type: boolean
           description: >-
@@ -3477,6 +3512,57 @@ components:
       properties:
         before: {type: string, description: The parameter that continues backward.}
         remainingRecords: {type: integer, format: int64, description: "Offsets before that, without gaps."}
+
+    ScheduleState:
+      type: string
+      enum: [running, loading, waiting, failing, unknown, blocked]
+      description: It is `unknown`, and the numbers are 0, if the leader does not answer.
+
+    Schedule:
+      type: object
+      required: [topic, target, replacesByKey, state, pending, pendingExact, nextDueMillis, lateMillis, heldBytes, partitions]
+      properties:
+        topic: {type: string}
+        target: {type: string}
+        replacesByKey: {type: boolean}
+        state: {$ref: "#/components/schemas/ScheduleState"}
+        pending: {type: integer, format: int64}
+        pendingExact: {type: boolean, description: False if `pending` is a lower bound.}
+        nextDueMillis: {type: integer, format: int64, nullable: true}
+        lateMillis: {type: integer, format: int64, description: For how long a pending record has been due.}
+        heldBytes: {type: integer, format: int64, description: An estimate of what retention must keep.}
+        partitions:
+          type: array
+          items:
+            type: object
+            required: [partition, state, problem, pending, pendingExact, next, lateMillis, heldFrom, heldBytes, unscannedOffsets]
+            properties:
+              partition: {type: integer}
+              state: {$ref: "#/components/schemas/ScheduleState"}
+              problem: {type: string, nullable: true}
+              pending: {type: integer, format: int64}
+              pendingExact: {type: boolean}
+              next:
+                type: array
+                description: The earliest pending records, up to five.
+                items:
+                  type: object
+                  required: [offset, dueMillis]
+                  properties:
+                    offset: {type: integer, format: int64}
+                    dueMillis: {type: integer, format: int64}
+              lateMillis: {type: integer, format: int64}
+              heldFrom: {type: integer, format: int64, description: The first offset that retention must keep.}
+              heldBytes: {type: integer, format: int64}
+              unscannedOffsets: {type: integer, format: int64}
+
+    SchedulePage:
+      type: object
+      required: [items, next, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Schedule"}}
+        next: {type: string, nullable: true}
+        total: {type: integer}
 
     ReplayStep:
       type: object

@@ -2,6 +2,7 @@ package io.floe.mirror.core;
 
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MirrorSettings;
+import io.floe.model.metadata.ScheduleConfigs;
 import io.floe.model.metadata.TableConfigs;
 import io.floe.model.metadata.TopicConfigRules;
 import io.floe.model.metadata.TopicConfigs;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
@@ -22,8 +24,12 @@ import org.pcollections.TreePMap;
 /// The source's defaults are copied too: a topic that inherits unlimited retention there must not
 /// inherit seven days here.
 ///
+/// @param schedule the settings of a schedule topic, which are copied only when it is created
 /// @param notCopied each with the reason
-public record SettingsPlan(PSortedMap<String, String> configs, List<String> notCopied) {
+public record SettingsPlan(
+    PSortedMap<String, String> configs,
+    PSortedMap<String, String> schedule,
+    List<String> notCopied) {
 
   /// A setting's value at the source.
   ///
@@ -34,11 +40,19 @@ public record SettingsPlan(PSortedMap<String, String> configs, List<String> notC
       SortedMap<String, Setting> source, FeatureLevel level, MirrorRules mirrorRules) {
     TopicConfigRules rules = TopicConfigRules.at(level);
     SortedMap<String, String> configs = new TreeMap<>();
+    SortedMap<String, String> schedule = new TreeMap<>();
     List<String> notCopied = new ArrayList<>();
     source.forEach(
         (name, setting) -> {
           String text = name + "=" + setting.value();
-          if (!MirrorSettings.isCopied(name)) {
+          if (ScheduleConfigs.contains(name) && setting.isOwn()) {
+            String problem = rules.problem(name, setting.value());
+            if (problem == null) {
+              schedule.put(name, setting.value());
+            } else {
+              notCopied.add(problem);
+            }
+          } else if (!MirrorSettings.isCopied(name)) {
             if (setting.isOwn()) {
               notCopied.add(text + ": " + whyLeftOut(name, rules));
             }
@@ -64,7 +78,22 @@ public record SettingsPlan(PSortedMap<String, String> configs, List<String> notC
       configs.put(TopicConfigs.RETENTION_MS.name(), "-1");
       configs.put(TopicConfigs.RETENTION_BYTES.name(), "-1");
     }
-    return new SettingsPlan(TreePMap.from(configs), notCopied);
+    return new SettingsPlan(TreePMap.from(configs), TreePMap.from(schedule), notCopied);
+  }
+
+  /// This plan, for a mirror that copies these topics. Without its target, a schedule topic becomes
+  /// an ordinary one: it must not deliver to another topic of that name.
+  public SettingsPlan withTargets(Predicate<String> isMirrored) {
+    String target = ScheduleConfigs.TARGET.valueIn(schedule);
+    if (target.isEmpty() || isMirrored.test(target)) {
+      return this;
+    }
+    String reason =
+        "floe.schedule.target="
+            + target
+            + ": the mirror does not copy that topic, so nothing will be delivered";
+    return new SettingsPlan(
+        configs, TreePMap.empty(), Stream.concat(notCopied.stream(), Stream.of(reason)).toList());
   }
 
   private static boolean exceedsBatchLimit(String name, String validValue) {

@@ -74,7 +74,9 @@ final class Planner {
         (name, partitions) -> {
           SortedMap<String, SettingsPlan.Setting> values =
               settings.values().getOrDefault(name, new TreeMap<>());
-          SettingsPlan plan = SettingsPlan.of(values, state.featureLevel(), MirrorRules.SAFE);
+          SettingsPlan plan =
+              SettingsPlan.of(values, state.featureLevel(), MirrorRules.SAFE)
+                  .withTargets(counts::containsKey);
           List<Source.Position> first = starts.get(name);
           List<Source.Position> last = ends.get(name);
           boolean hasLeaders = first != null && last != null;

@@ -103,7 +103,13 @@ public final class TopicCopier {
         .values()
         .forEach(
             (name, values) ->
-                plans.put(name, SettingsPlan.of(values, state.featureLevel(), MirrorRules.SAFE)));
+                plans.put(
+                    name,
+                    SettingsPlan.of(values, state.featureLevel(), MirrorRules.SAFE)
+                        .withTargets(
+                            target ->
+                                names.contains(target)
+                                    || (added.contains(target) && state.topic(target) == null))));
     for (MirrorTopic topic : mirroring) {
       Source.Topic found = topics.values().get(topic.name());
       String problem = failures.get(topic.name());
@@ -203,6 +209,7 @@ public final class TopicCopier {
                   "",
                   millis);
           List<Source.Position> own = starts.get(name);
+          SettingsPlan plan = Objects.requireNonNull(plans.get(name));
           String refusal =
               own == null
                   ? "a partition has no leader at the source"
@@ -211,7 +218,7 @@ public final class TopicCopier {
                           mirror.version(),
                           topic,
                           replicationFactor,
-                          Objects.requireNonNull(plans.get(name)).configs(),
+                          plan.configs().plusAll(plan.schedule()),
                           offsets(own)));
           if (refusal != null) {
             notCopied.add("topic " + name + ": " + refusal);

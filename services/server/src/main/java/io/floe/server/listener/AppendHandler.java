@@ -6,7 +6,6 @@ import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
-import io.floe.api.log.RegistryView;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
 import io.floe.api.wire.Wire;
@@ -32,7 +31,7 @@ final class AppendHandler {
     this.version = session.version();
     this.access = access;
     this.log = log;
-    this.admission = new Admission(batchBytesMax, log.clock());
+    this.admission = Admission.of(log, batchBytesMax);
   }
 
   /// @param answer called once, on this thread or one of the log
@@ -45,8 +44,10 @@ final class AppendHandler {
       return;
     }
     FeatureLevel level = produce.transactionalId() == null ? null : log.metadata().featureLevel();
-    RegistryView registry = log.schemaValidation().view(access::maySeeSubject);
-    switch (admission.checkBlocking(topic, produce.batch(), level, registry)) {
+
+    switch (admission
+        .request(access::maySeeSubject)
+        .admit(topic, id.index(), produce.batch(), level)) {
       case Admission.Unconfirmed unconfirmed -> answer.accept(reply(produce, unconfirmed.result()));
       case Admission.Refused refused -> {
         PartitionLog partition = log.partition(caller, id);

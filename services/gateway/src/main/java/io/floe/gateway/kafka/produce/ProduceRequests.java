@@ -6,7 +6,6 @@ import io.floe.api.log.AppendResult;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.RackTraffic;
-import io.floe.api.log.RegistryView;
 import io.floe.api.security.Access;
 import io.floe.api.security.SchemaRights;
 import io.floe.api.transaction.TransactionalWrite;
@@ -127,7 +126,7 @@ public final class ProduceRequests {
     this.leaderWaits = leaderWaits;
     this.nearbyLeaders = nearbyLeaders;
     this.partitions = new Partitions(log);
-    this.admission = new Admission(settings.batchBytesMax(), log.clock());
+    this.admission = Admission.of(log, settings.batchBytesMax());
   }
 
   public void produce(Call<ProduceRequest> call) {
@@ -220,7 +219,7 @@ public final class ProduceRequests {
     if (!tryAppend(pending, i, target)) {
       queues.continueAfter(
           pending.call.exchange().connectionNumber(),
-          pending.registry.askQuorum(),
+          pending.entry.askQuorum(),
           pending.isSlow(i, target) ? compressors : validators,
           task(pending.call, () -> appendInQueue(pending, i)));
     }
@@ -260,8 +259,8 @@ public final class ProduceRequests {
         }
         ByteBuffer batch = bytes(pending.items.get(i).records());
         FeatureLevel level = pending.write == null ? null : log.metadata().featureLevel();
-        Admission.Result checked = admission.check(served.topic(), batch, level, pending.registry);
-        if (pending.registry.needsQuorum(checked)) {
+        Admission.Result checked = pending.entry.tryAdmit(served.topic(), id.index(), batch, level);
+        if (checked == null) {
           return false;
         }
         Admission.Admitted admitted = admitted(pending, i, served, batch, checked);
@@ -421,15 +420,13 @@ public final class ProduceRequests {
     private final AtomicInteger missing;
 
     private final Map<PartitionId, Integer> firstItems = new HashMap<>();
-    private final RegistryView registry;
+    private final Admission.Request entry;
     private final @Nullable String rack;
 
     Pending(Call<ProduceRequest> call) {
       this.call = call;
       rack = ClientRack.of(call);
-      registry =
-          log.schemaValidation()
-              .view(subject -> new SchemaRights(access, call.caller()).maySee(subject));
+      entry = admission.request(subject -> new SchemaRights(access, call.caller()).maySee(subject));
       String id = call.request().transactionalId();
       write =
           id == null
@@ -487,7 +484,7 @@ public final class ProduceRequests {
     }
 
     boolean isSlow(int i, TopicRecord topic) {
-      return Admission.decodesValues(topic)
+      return admission.decodesValues(topic)
           || Admission.needsRecompression(topic, bytes(items.get(i).records()));
     }
 

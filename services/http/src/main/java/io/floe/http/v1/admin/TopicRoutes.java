@@ -19,6 +19,7 @@ import io.floe.model.NodeId;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
+import io.floe.model.metadata.ScheduleConfigs;
 import io.floe.model.metadata.TableConfigs;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
@@ -55,6 +56,7 @@ final class TopicRoutes {
       boolean compacted,
       boolean sparse,
       boolean tiered,
+      boolean scheduled,
       int partitions,
       int replicationFactor,
       int replicas,
@@ -72,6 +74,7 @@ final class TopicRoutes {
               && state.featureLevel().isAtLeast(FeatureLevel.COMPACTION),
           topic.partitions().stream().anyMatch(each -> each.compaction().generation() > 0),
           topic.isTiered(),
+          ScheduleConfigs.target(topic) != null,
           topic.partitions().size(),
           topic.replicationFactor(),
           topic.copies(state.takerCount()),
@@ -88,6 +91,7 @@ final class TopicRoutes {
               && state.featureLevel().isAtLeast(FeatureLevel.COMPACTION),
           false,
           spec.preview(state).isTiered(),
+          ScheduleConfigs.target(spec.preview(state)) != null,
           spec.partitions(),
           spec.replicationFactor(),
           Math.clamp(state.takerCount(), 1, spec.replicationFactor()),

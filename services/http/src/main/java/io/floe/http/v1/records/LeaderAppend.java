@@ -4,7 +4,6 @@ import io.floe.api.Caller;
 import io.floe.api.log.Admission;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.PartitionLog;
-import io.floe.api.log.RegistryView;
 import io.floe.http.rest.ApiRequest;
 import io.floe.http.rest.ApiResponse;
 import io.floe.http.rest.Call;
@@ -101,20 +100,20 @@ final class LeaderAppend {
   }
 
   private static Response answer(Call call) {
-    Admission admission = new Admission(call.node().log().clock());
+
     ByteBuffer body = ByteBuffer.wrap(call.request().body());
     UUID topicId = new UUID(body.getLong(), body.getLong());
     TopicRecord topic = call.metadata().topic(new TopicId(topicId));
     List<CompletableFuture<Result>> results = new ArrayList<>();
     // The node that took the request has checked it too, and has explained any refusal.
-    RegistryView registry = call.node().log().schemaValidation().view(_ -> false);
+    Admission.Request entry = Admission.of(call.node().log()).request(_ -> false);
     while (body.hasRemaining()) {
       int partition = body.getInt();
       ByteBuffer batch = body.slice(body.position(), BatchHeader.sizeBytes(body, body.position()));
       body.position(body.position() + batch.remaining());
       PartitionLog log = Leaders.local(call, topicId, partition);
       if (topic != null && log != null) {
-        results.add(append(log, admission.checkBlocking(topic, batch, null, registry)));
+        results.add(append(log, entry.admit(topic, partition, batch, null)));
       }
     }
     return new Response(results.stream().map(CompletableFuture::join).toList());

@@ -3,7 +3,6 @@ package io.floe.http.v1.records;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.floe.api.log.Admission;
 import io.floe.api.log.PartitionLog;
-import io.floe.api.log.RegistryView;
 import io.floe.api.peer.LeaderCalls;
 import io.floe.api.security.SchemaRights;
 import io.floe.http.rest.ApiResponse;
@@ -16,10 +15,13 @@ import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchValidation;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordValidation;
+import io.floe.model.metadata.ScheduleConfigs;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.mirror.MirrorTopic;
+import io.floe.model.security.AclOperation;
 import io.floe.model.security.QuotaKind;
+import io.floe.model.security.Resource;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -59,18 +61,22 @@ final class Produce {
     if (mirrored != null) {
       throw new Problem(409, "mirrored", mirrored.refusal("take writes"));
     }
+    String target = ScheduleConfigs.target(topic);
+    if (target != null) {
+      call.require(AclOperation.WRITE, Resource.topic(target));
+    }
     call.requireWithin(QuotaKind.PRODUCE_BYTES);
     List<NewRecord> records = ProduceBody.parse(call, topic);
     SortedMap<Integer, List<Integer>> indexes = assignPartitions(call, topic, records);
     Map<Integer, ByteBuffer> batches = new HashMap<>();
-    Admission admission = new Admission(call.node().log().clock());
+    Admission admission = Admission.of(call.node().log());
     SchemaRights rights = new SchemaRights(call.node().security().access(), call.caller());
-    RegistryView registry = call.node().log().schemaValidation().view(rights::maySee);
+    Admission.Request entry = admission.request(rights::maySee);
     indexes.forEach(
         (partition, members) -> {
           ByteBuffer batch = batch(records, members);
           Admission.Result checked =
-              admission.checkBlocking(topic, Admission.copyIfMarked(topic, batch), null, registry);
+              entry.admit(topic, partition, Admission.copyIfMarked(topic, batch), null);
           if (checked instanceof Admission.Unconfirmed unconfirmed) {
             throw Problem.unavailable("nothing is written; " + unconfirmed.message());
           }

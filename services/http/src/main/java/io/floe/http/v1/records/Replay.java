@@ -141,8 +141,7 @@ final class Replay {
   private void send(ReplayLedger ledger) {
     OwnProducer producer = null;
     try {
-      producer =
-          new OwnProducer(call.node(), "floe-replay-" + topic.id().value() + "-" + partition);
+      producer = new OwnProducer(call.node(), "replay-" + topic.id().value() + "-" + partition);
       ledger.reload(producer);
       int count = copies.size();
       copies.removeIf(copy -> ledger.contains(copy.letterOffset()));

@@ -1,7 +1,6 @@
 package io.floe.http.v1.records;
 
 import io.floe.api.log.Admission;
-import io.floe.api.log.RegistryView;
 import io.floe.api.producer.OwnProducer;
 import io.floe.api.security.SchemaRights;
 import io.floe.http.rest.Call;
@@ -9,6 +8,7 @@ import io.floe.http.rest.Problem;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordHeader;
+import io.floe.model.metadata.ScheduleConfigs;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.Resource;
@@ -40,18 +40,14 @@ final class ReplayCopies {
 
   private final Call call;
   private final TopicRecord letters;
-  private final Admission admission;
-  private final RegistryView registry;
+  private final Admission.Request admission;
 
   ReplayCopies(Call call, TopicRecord letters) {
     this.call = call;
     this.letters = letters;
-    admission = new Admission(call.node().log().clock());
-    registry =
-        call.node()
-            .log()
-            .schemaValidation()
-            .view(new SchemaRights(call.access(), call.caller())::maySee);
+    admission =
+        Admission.of(call.node().log())
+            .request(new SchemaRights(call.access(), call.caller())::maySee);
   }
 
   Copy of(RecordCopy letter) throws Unfit {
@@ -68,7 +64,7 @@ final class ReplayCopies {
             source,
             call.node().log().clock().now().latestMillis(),
             new RecordHeader(HEADER, StandardCharsets.UTF_8.encode(place)));
-    requireAdmitted(topic, entry, source.compression());
+    requireAdmitted(topic, origin.partition(), entry, source.compression());
     return new Copy(letter.offset(), topic, origin.partition(), entry);
   }
 
@@ -85,6 +81,9 @@ final class ReplayCopies {
     }
     if (call.metadata().mirrors().mirrored(topic.id()) != null) {
       throw new Unfit(name + " is mirrored, and takes no writes");
+    }
+    if (ScheduleConfigs.target(topic) != null) {
+      throw new Unfit(name + " is a schedule topic");
     }
     if (topic.isSyncedLater()) {
       throw new Unfit(name + " has floe.durability=written, and takes no transactions");
@@ -131,13 +130,14 @@ final class ReplayCopies {
     }
   }
 
-  private void requireAdmitted(TopicRecord topic, OwnProducer.Entry entry, Compression compression)
+  private void requireAdmitted(
+      TopicRecord topic, int partition, OwnProducer.Entry entry, Compression compression)
       throws Unfit {
     ByteBuffer batch =
         new BatchBuilder(compression, Integer.MAX_VALUE)
             .append(entry.timestamp(), entry.key(), entry.value(), entry.headers())
             .build();
-    switch (admission.checkBlocking(topic, batch, null, registry)) {
+    switch (admission.admit(topic, partition, batch, null)) {
       case Admission.Admitted _ -> {}
       case Admission.Unconfirmed unconfirmed -> throw Problem.unavailable(unconfirmed.message());
       case Admission.Refused refused ->

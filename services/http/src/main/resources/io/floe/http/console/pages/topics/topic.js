@@ -1,4 +1,4 @@
-// One topic: its key figures, and tabs for records, partitions, compaction, tiers, groups and settings.
+// One topic: its key figures, and tabs for records, schedule, partitions, compaction, tiers, groups and settings.
 
 import { api } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
@@ -16,6 +16,7 @@ import { groupList } from '../groups/table.js';
 import { recordBrowser } from '../records/browser.js';
 import { compactionFigure, compactionTab, compactNow } from './compaction.js';
 import { addPartitions, deleteTopic } from './dialogs.js';
+import { scheduleTab } from './schedule.js';
 import { settingsTab } from './settings.js';
 import { tiersTab } from './tiers.js';
 
@@ -25,6 +26,7 @@ import { tiersTab } from './tiers.js';
 /** @type {Record<string, {label: string, show: (view: View, topic: Schema<'Topic'>) => Child}>} */
 const TABS = {
   records: { label: 'Records', show: recordBrowser },
+  schedule: { label: 'Schedule', show: scheduleTab },
   partitions: { label: 'Partitions', show: partitionsTab },
   compaction: { label: 'Compaction', show: compactionTab },
   tiers: { label: 'Tiers', show: tiersTab },
@@ -56,8 +58,8 @@ export function topicPage(view, name, tab) {
   /** @param {string} each */
   const address = (each) => href(each === 'records' ? ['topics', name] : ['topics', name, each]);
   const body = h('div', { class: 'stack' },
-    whenLoaded(poll, ({ compacted, tiered }) => tabs(address(tab), Object.entries(TABS)
-      .filter(([each]) => each === tab || ((each !== 'compaction' || compacted) && (each !== 'tiers' || tiered)))
+    whenLoaded(poll, ({ compacted, tiered, scheduled }) => tabs(address(tab), Object.entries(TABS)
+      .filter(([each]) => each === tab || ((each !== 'compaction' || compacted) && (each !== 'tiers' || tiered) && (each !== 'schedule' || scheduled)))
       .map(([each, { label }]) => [label, address(each)]))));
   // The tab holds typed text, so it is built once and not with each poll.
   let isBuilt = false;

@@ -1,14 +1,14 @@
-package io.floe.storage.compaction;
+package io.floe.model.batch;
 
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 
-/// SipHash-2-4 with a 128-bit result. A pass treats keys with equal hashes as equal, so it draws a
-/// secret key: no producer can then craft a collision that removes another's record.
+/// SipHash-2-4 with a 128-bit result. Its users treat keys with equal hashes as equal, so they draw
+/// a secret key: no producer can then craft a collision that removes another's record.
 ///
 /// Thread-safety: none. Source: Aumasson and Bernstein, "SipHash: a fast short-input PRF", and the
 /// 128-bit variant of their reference implementation.
-final class KeyHash {
+public final class KeyHash {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final long key0;
@@ -21,17 +21,17 @@ final class KeyHash {
   private long high;
 
   /// The key's two little-endian words.
-  KeyHash(long key0, long key1) {
+  public KeyHash(long key0, long key1) {
     this.key0 = key0;
     this.key1 = key1;
   }
 
-  static KeyHash random() {
+  public static KeyHash random() {
     return new KeyHash(RANDOM.nextLong(), RANDOM.nextLong());
   }
 
   /// Hashes bytes of a big-endian buffer. The result is [#low()] and [#high()].
-  void hash(ByteBuffer bytes, int position, int length) {
+  public void hash(ByteBuffer bytes, int position, int length) {
     v0 = key0 ^ 0x736f6d6570736575L;
     v1 = key1 ^ 0x646f72616e646f6dL ^ 0xee;
     v2 = key0 ^ 0x6c7967656e657261L;
@@ -52,11 +52,11 @@ final class KeyHash {
     high = squeeze();
   }
 
-  long low() {
+  public long low() {
     return low;
   }
 
-  long high() {
+  public long high() {
     return high;
   }
 

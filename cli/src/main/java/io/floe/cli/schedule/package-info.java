@@ -1,0 +1,5 @@
+/// `floe schedule`.
+@NullMarked
+package io.floe.cli.schedule;
+
+import org.jspecify.annotations.NullMarked;
