@@ -15,7 +15,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -49,14 +48,18 @@ final class ScheduleMeasurement {
 
   @RegisterExtension final ClusterFixture fixture = new ClusterFixture();
   private final List<Long> lateness = Collections.synchronizedList(new ArrayList<>());
-  private final LongConsumer onDelivery =
-      dueMillis -> lateness.add(System.currentTimeMillis() - dueMillis);
+
   private TestCluster cluster;
 
   static long dueOf(String value) {
     return Long.parseLong(value.substring(0, 13));
   }
 
+  private void onDelivery(long dueMillis) {
+    lateness.add(System.currentTimeMillis() - dueMillis);
+  }
+
+  @SuppressWarnings("AnnotateFormatMethod")
   private static void result(String format, Object... values) {
     System.out.println("RESULT " + String.format(Locale.ROOT, format, values));
   }
@@ -97,9 +100,7 @@ final class ScheduleMeasurement {
           new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
         consumer.assign(List.of(new TopicPartition("jobs", 0)));
         while (!isClosed) {
-          consumer
-              .poll(Duration.ofMillis(100))
-              .forEach(copy -> onDelivery.accept(dueOf(copy.value())));
+          consumer.poll(Duration.ofMillis(100)).forEach(copy -> onDelivery(dueOf(copy.value())));
         }
       }
     }
@@ -145,7 +146,7 @@ final class ScheduleMeasurement {
     long start = System.currentTimeMillis();
     for (int i = 0; i < perSecond * SECONDS; i++) {
       long turn = start + i * 1_000L / perSecond;
-      if (turn > System.currentTimeMillis()) {
+      while (turn > System.currentTimeMillis()) {
         Thread.sleep(1);
       }
       long due = turn + 1_000 + random.nextInt(2_000);
@@ -184,7 +185,7 @@ final class ScheduleMeasurement {
   @Test
   void oneNodeBesideNats() throws Exception {
     try (Contender floe = new Floe(1);
-        Contender nats = new NatsSchedules(fixture.directory(), onDelivery)) {
+        Contender nats = new NatsSchedules(fixture.directory(), this::onDelivery)) {
       steady("warm-up of Floe", floe, PER_SECOND);
       for (int round = 0; round < 2; round++) {
         steady("Floe", floe, PER_SECOND);

@@ -14,6 +14,7 @@ import io.floe.model.metadata.TopicRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -81,7 +82,7 @@ public final class Schedulers {
                 CAPACITY_MIN, WINDOW_BYTES / Rounds.BYTES_PER_ENTRY / Math.max(1, led.size())));
     for (PartitionId id : List.copyOf(running.keySet())) {
       if (!led.containsKey(id)) {
-        running.remove(id).stop();
+        Objects.requireNonNull(running.remove(id)).stop();
       }
     }
     led.forEach(

@@ -25,6 +25,7 @@ import io.floe.model.TopicId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.Compression;
+import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
@@ -74,15 +75,37 @@ final class PartitionRig {
   }
 
   PartitionRig(ActorTestKit kit, int segmentsBefore, int segmentBytes, Executor mayBlock) {
+    this(kit, segmentsBefore, segmentBytes, mayBlock, false);
+  }
+
+  static PartitionRig ofScheduleTopic(ActorTestKit kit, int segmentsBefore) {
+    return new PartitionRig(kit, segmentsBefore, SEGMENT_BYTES, Runnable::run, true);
+  }
+
+  private PartitionRig(
+      ActorTestKit kit,
+      int segmentsBefore,
+      int segmentBytes,
+      Executor mayBlock,
+      boolean isSchedule) {
     TopicId topic = new TopicId(UUID.randomUUID());
     id = new PartitionId(topic, 0);
     state = MetadataState.EMPTY;
-    apply(new MetadataCommand.FoundCluster("c"));
+    apply(
+        new MetadataCommand.FoundCluster(
+            "c", isSchedule ? FeatureLevel.HIGHEST : FeatureLevel.INITIAL));
     apply(
         new MetadataCommand.RegisterNode(
             new NodeRecord(
                 self.node(), new StoreIncarnation(1), self.incarnation(), "localhost", 1, null)));
-    apply(new MetadataCommand.CreateTopic(topic, "t", 1, 1, new TreeMap<>()));
+    TreeMap<String, String> configs = new TreeMap<>();
+    if (isSchedule) {
+      apply(
+          new MetadataCommand.CreateTopic(
+              new TopicId(UUID.randomUUID()), "jobs", 1, 1, new TreeMap<>()));
+      configs.put("floe.schedule.target", "jobs");
+    }
+    apply(new MetadataCommand.CreateTopic(topic, "t", 1, 1, configs));
     for (int i = 0; i < segmentsBefore; i++) {
       apply(new MetadataCommand.SealAndOpen(List.of(roll(5L * (i + 1)))));
     }

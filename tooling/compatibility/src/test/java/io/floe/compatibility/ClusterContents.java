@@ -54,6 +54,9 @@ final class ClusterContents {
     lines.addAll(configs(kafka, KafkaClients.broker(1)));
     List<TopicPartition> partitions = new ArrayList<>();
     for (String name : Await.result(kafka.admin().listTopics().names())) {
+      if (ScheduleContents.owns(name)) {
+        continue;
+      }
       TopicDescription topic = kafka.describe(name);
       String replicas = kafka.config(KafkaClients.topic(name), REPLICATION_FACTOR);
       lines.add(line("topic", name, topic.topicId(), topic.partitions().size(), replicas));

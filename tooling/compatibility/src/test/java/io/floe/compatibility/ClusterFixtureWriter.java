@@ -217,6 +217,10 @@ final class ClusterFixtureWriter implements AutoCloseable {
       useLevelSix(kafka, "message.max.bytes", "2000000", "follower");
       useLevelEight(kafka, "second");
       useLevelNine(ready, "second");
+      if (level >= 12) {
+        ScheduleContents.write(kafka, addresses.size());
+        contents.add(ScheduleContents.LINE);
+      }
       deleteTopic(kafka, "deleted");
       deleteTopic(kafka, "recreated");
       create(kafka, "recreated", 1, Map.of());

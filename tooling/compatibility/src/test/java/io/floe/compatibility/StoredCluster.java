@@ -49,7 +49,7 @@ final class StoredCluster {
 
   private static final boolean IS_FULL = Boolean.getBoolean("floe.test.full");
   private static final String CHECKED_ELSEWHERE =
-      "(sequence|level|transactional|open|share|unfinished|schema|schema-again) .*";
+      "(sequence|level|transactional|open|share|unfinished|schema|schema-again|schedule) .*";
   private static final String APPEND_TIME = "message.timestamp.type=LogAppendTime";
 
   private final Path directory;
@@ -105,6 +105,9 @@ final class StoredCluster {
       checkReplicas(kafka, brokers.size());
       checkProducerState(kafka);
       checkShareGroups(kafka);
+      if (expected.contains(ScheduleContents.LINE)) {
+        ScheduleContents.check(kafka, brokers.getFirst());
+      }
       finalizeUpgrade(brokers.getFirst());
       expected.addAll(
           SecurityContents.write(kafka, expected.size(), FeatureLevel.HIGHEST.number()));

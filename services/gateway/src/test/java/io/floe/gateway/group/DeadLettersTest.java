@@ -286,4 +286,20 @@ final class DeadLettersTest {
       assertThat(node.status().records().startOffset()).isOne();
     }
   }
+
+  @Test
+  void aReplayedLetterThatFailsAgainNamesOnlyItsNewOrigin() {
+    try (QueueNode node = new QueueNode("", TOPIC, "dlq.t", COPY, "true")) {
+      createTopic(node);
+      node.records.fillOne(
+          "a", "again", List.of(new RecordHeader("__dlq.errors.offset", UTF_8.encode("77"))));
+      rejectAll(node, 1);
+      awaitFinished(node, 1);
+      assertThat(letters(node, "dlq.t"))
+          .singleElement()
+          .asString()
+          .contains(" offset:0 ")
+          .doesNotContain("77");
+    }
+  }
 }

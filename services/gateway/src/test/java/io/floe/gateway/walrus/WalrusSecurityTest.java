@@ -326,4 +326,17 @@ final class WalrusSecurityTest {
     }
     Waits.await().until(() -> gateway.connections() == 0);
   }
+
+  @Test
+  void aPutToAScheduleTopicNeedsWriteOnItsTarget() throws Exception {
+    start(FIXED);
+    nodes.log.create(
+        "later", 1, Map.of("floe.schedule.target", "orders", "floe.schedule.delay.ms", "1000"));
+    allow(WRITE, Resource.topic("later"));
+    try (WalrusClient client = new WalrusClient(address)) {
+      assertThat(client.ask("PUT later x")).startsWith("ERR User:app is not authorized");
+      allow(WRITE, ORDERS);
+      assertThat(client.ask("PUT later x")).isEqualTo("OK");
+    }
+  }
 }

@@ -240,4 +240,16 @@ final class PlansTest {
       return List.of();
     }
   }
+
+  @Test
+  void aScheduleTopicStaysOneOnlyIfItsTargetIsMirrored() {
+    SettingsPlan plan = plan(Map.of("floe.schedule.target", new Setting("jobs", true)));
+    assertThat(plan.withTargets("jobs"::equals).schedule())
+        .containsEntry("floe.schedule.target", "jobs");
+    assertThat(plan.withTargets("other"::equals).schedule()).isEmpty();
+    assertThat(plan.withTargets("other"::equals).notCopied())
+        .singleElement()
+        .asString()
+        .contains("nothing will be delivered");
+  }
 }
