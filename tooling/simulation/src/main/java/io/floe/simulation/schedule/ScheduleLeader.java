@@ -136,20 +136,38 @@ final class ScheduleLeader implements ScheduleHost {
   public void commit(Progress progress, long sizeBytes, Supplier<List<Copy>> source) {
     List<Copy> copies = source.get();
     requireNotFenced();
+    if (world.isFaulty()) {
+      int sentEpoch = epoch;
+      long sentMillis = clockMillis;
+      Set<Long> sentReplaced = replaced;
+      world.delayedCommit =
+          () -> {
+            if (sentEpoch == world.epoch) {
+              begin(progress, sentMillis).end(true);
+              copies.forEach(copy -> log.deliver(copy, sentMillis, sentReplaced));
+            }
+          };
+      throw new Failure("timed out", false);
+    }
+    Transaction transaction = begin(progress, clockMillis);
+    requireNotFenced();
+    transaction.end(true);
+    copies.forEach(copy -> log.deliver(copy, clockMillis, replaced));
+    world.interleave();
+  }
+
+  private Transaction begin(Progress progress, long timeMillis) {
     Transaction transaction = new Transaction();
     world.own.isMarked = true;
     world.own = transaction;
     log.append(
-        clockMillis,
+        timeMillis,
         null,
         false,
         List.of(new RecordHeader(ScheduleHeaders.PROGRESS, ByteBuffer.wrap(progress.encode()))),
         -1,
         transaction);
-    requireNotFenced();
-    transaction.end(true);
-    copies.forEach(copy -> log.deliver(copy, clockMillis, replaced));
-    world.interleave();
+    return transaction;
   }
 
   private void requireNotFenced() {

@@ -30,6 +30,9 @@ public final class ScheduleSimulation {
   /// The latest transaction of the leaders.
   Transaction own = Transaction.none();
 
+  /// A transaction whose requests are still under way after its leader has given up.
+  Runnable delayedCommit = () -> {};
+
   private final int recordsMax;
   private final int keyCount;
   private final double faultRate;
@@ -75,6 +78,10 @@ public final class ScheduleSimulation {
     mayFail(1);
   }
 
+  boolean isFaulty() {
+    return eventsLeft > 0 && random.nextDouble() < 3 * faultRate;
+  }
+
   void mayFail(int rarity) {
     if (eventsLeft > 0 && random.nextDouble() * rarity < faultRate) {
       throw new ScheduleHost.Failure("lost", false);
@@ -99,6 +106,9 @@ public final class ScheduleSimulation {
       ScheduledLog.require(lost.isEmpty(), "D4: retention removes a pending record", lost);
     } else if (draw < 70 && !any.isBusy) {
       any.step();
+    } else if (draw >= 85) {
+      delayedCommit.run();
+      delayedCommit = () -> {};
     }
   }
 

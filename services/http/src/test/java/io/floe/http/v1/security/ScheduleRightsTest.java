@@ -41,7 +41,7 @@ final class ScheduleRightsTest {
     outsider.send("POST", "/v1/topics/payments.later/records", RECORD).json(403);
 
     // What the Kafka and native listeners call.
-    LogService leader = CLUSTER.nodes.node(2);
+    LogService leader = CLUSTER.nodes.server(2).api();
     Caller caller = new Caller("User:scheduler", "127.0.0.1", "kafka", "");
     CLUSTER.admin().send("POST", "/v1/topics/payments.later/records", RECORD).json(200);
     PartitionId partition =
