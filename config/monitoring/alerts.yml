@@ -262,16 +262,6 @@ groups:
           summary: "A promoted topic was written at the source of its mirror."
           runbook: docs/operating/alerts.md#floemirrorsourcewritten
 
-      - alert: FloeTableStopped
-        expr: |
-          cluster:floe_doctor_findings:max{kind="TABLE_STOPPED"} > 0
-        for: 1m
-        labels:
-          severity: critical
-        annotations:
-          summary: "A table has stopped, and holds back the retention of its topic."
-          runbook: docs/operating/alerts.md#floetablestopped
-
       - alert: FloeScheduleLate
         expr: |
           cluster:floe_doctor_findings:max{kind=~"SCHEDULE_LATE|SCHEDULE_BLOCKED"} > 0
@@ -281,6 +271,16 @@ groups:
         annotations:
           summary: "Scheduled records are not delivered on time ({{ $labels.kind }})."
           runbook: docs/operating/alerts.md#floeschedulelate
+
+      - alert: FloeTableStopped
+        expr: |
+          cluster:floe_doctor_findings:max{kind="TABLE_STOPPED"} > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A table has stopped, and holds back the retention of its topic."
+          runbook: docs/operating/alerts.md#floetablestopped
 
       - alert: FloeTableBehind
         expr: |

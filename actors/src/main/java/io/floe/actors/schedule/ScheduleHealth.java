@@ -90,7 +90,7 @@ final class ScheduleHealth implements MetricSource, FindingSource {
         (id, count) -> {
           TopicRecord topic = log.metadata().topic(id);
           if (topic != null) {
-            sink.value(Metric.SCHEDULE_DELIVERED_RECORDS, (double) count, topic.name());
+            sink.value(Metric.SCHEDULE_DELIVERED_RECORDS_TOTAL, (double) count, topic.name());
           }
         });
   }

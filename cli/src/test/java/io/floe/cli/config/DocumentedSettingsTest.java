@@ -8,6 +8,7 @@ import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.cli.UserPage;
 import io.floe.gateway.share.QueueConfig;
 import io.floe.model.metadata.TopicConfigRules;
+import io.floe.model.schedule.ScheduleHeaders;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,14 @@ final class DocumentedSettingsTest {
           "floe.shop.orders",
           "floe.namespace",
           "floe.maintenance");
+
+  private static final List<String> HEADERS =
+      List.of(
+          ScheduleHeaders.AFTER,
+          ScheduleHeaders.AT,
+          ScheduleHeaders.ORIGIN,
+          ScheduleHeaders.PROGRESS,
+          "floe.replayed.from");
 
   private static final Pattern VARIABLE = Pattern.compile("FLOE_SET_[A-Z][A-Z0-9_]*");
   private static final String EXAMPLE_OF_A_MISTAKE = "floe.store.oi";
@@ -132,6 +141,7 @@ final class DocumentedSettingsTest {
                 QueueConfig.BACKOFF_MAX)
             .contains(key)
         || OF_ICEBERG.contains(key)
+        || HEADERS.contains(key)
         || FILE_OR_HOST.matcher(key).matches();
   }
 

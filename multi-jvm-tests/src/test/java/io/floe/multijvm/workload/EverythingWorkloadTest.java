@@ -31,6 +31,7 @@ final class EverythingWorkloadTest {
         .containsExactly(
             "schemas",
             "mirror",
+            "schedules",
             "queues",
             "s3-transit-transactions",
             "s3-transit-compaction",

@@ -162,7 +162,7 @@ public enum Metric {
       Type.GAUGE, "Estimated size of the log that pending records keep from retention.", "topic"),
   SCHEDULE_UNSCANNED_RECORDS(
       Type.GAUGE, "Offsets that the scan for pending records has yet to pass.", "topic"),
-  SCHEDULE_DELIVERED_RECORDS(Type.COUNTER, "Scheduled records that were delivered.", "topic"),
+  SCHEDULE_DELIVERED_RECORDS_TOTAL(Type.COUNTER, "Scheduled records that were delivered.", "topic"),
 
   // Store
   STORE_QUEUE_DURATION_SECONDS(

@@ -24,6 +24,7 @@ import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
+import io.floe.api.log.ScheduleStatus;
 import io.floe.api.metrics.Metrics;
 import io.floe.api.mirror.Cutover;
 import io.floe.api.mirror.MirrorPlan;
@@ -117,6 +118,10 @@ final class RecordingNode implements LogService, AutoCloseable {
     results.put("Log.partition", partition);
     results.put("Log.relay", partition);
     results.put("Log.replica", new PartitionReplica(partition, 7));
+    results.put(
+        "Log.schedule",
+        new ScheduleStatus(
+            ScheduleStatus.State.RUNNING, null, 0, 0, true, List.of(), 0, 0, 0, 0, 0));
     results.put("Admin.security", recording(SecurityAdmin.class));
     results.put("Admin.compaction", recording(CompactionAdmin.class));
     results.put("CompactionAdmin.start", AdminResult.DONE);

@@ -75,6 +75,10 @@ final class WalrusSecurityTest {
       assertThat(open.ask("REGISTER orders")).isEqualTo("OK");
       assertThat(open.ask("PUT orders first")).isEqualTo("OK");
     }
+    startListener(overrides);
+  }
+
+  private void startListener(String overrides) throws IOException {
     Config config =
         ConfigFactory.parseString(
                 """
@@ -329,9 +333,12 @@ final class WalrusSecurityTest {
 
   @Test
   void aPutToAScheduleTopicNeedsWriteOnItsTarget() throws Exception {
-    start(FIXED);
+    nodes = new WalrusNodes();
+    nodes.log.create("orders", 1);
     nodes.log.create(
         "later", 1, Map.of("floe.schedule.target", "orders", "floe.schedule.delay.ms", "1000"));
+    nodes.startOther();
+    startListener(FIXED);
     allow(WRITE, Resource.topic("later"));
     try (WalrusClient client = new WalrusClient(address)) {
       assertThat(client.ask("PUT later x")).startsWith("ERR User:app is not authorized");

@@ -58,6 +58,20 @@ class CatalogueTest {
     api.send("POST", topic + "/records", "{\"records\": [{\"key\": \"k\", \"value\": \"v\"}]}")
         .json(200);
     api.send("POST", topic + "/compaction").json(202);
+    api.send("POST", "/v1/topics", "{\"name\": \"metrics-due\"}").json(201);
+    api.send(
+            "POST",
+            "/v1/topics",
+            "{\"name\": \"metrics-later\", \"configs\": {\"floe.schedule.target\": \"metrics-due\"}}")
+        .json(201);
+    for (String delay : List.of("0s", "1h")) {
+      api.send(
+              "POST",
+              "/v1/topics/metrics-later/records",
+              "{\"records\": [{\"value\": \"v\", \"headers\": [{\"key\": \"floe.deliver.after\", \"value\": \"%s\"}]}]}"
+                  .formatted(delay))
+          .json(200);
+    }
     try (var consumer = traffic.consumer(Map.of("group.id", "metrics-all"))) {
       Traffic.read(consumer, 2);
       consumer.commitSync();
