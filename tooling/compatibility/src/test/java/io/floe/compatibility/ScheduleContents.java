@@ -22,6 +22,8 @@ final class ScheduleContents {
   private static final String TARGET = "reminders";
   private static final String TOPIC = "reminders.later";
 
+  static final List<String> PARTITIONS = List.of(TARGET + "-0", TOPIC + "-0");
+
   private ScheduleContents() {}
 
   static boolean owns(String topic) {

@@ -48,10 +48,14 @@ final class StoredBackupTest {
       assertThat(report.path("warnings").toString())
           .contains("schema id jumps from %s to %s".formatted(nextId, nextId + 1_000_000));
     }
+    List<String> partitions = new ArrayList<>();
+    select(stored, "start").forEach(words -> partitions.add(words.get(1)));
+    if (stored.contains(ScheduleContents.LINE)) {
+      partitions.addAll(ScheduleContents.PARTITIONS);
+    }
     assertThat(report.path("partitions"))
         .filteredOn(each -> !INTERNAL_TOPICS.contains(each.path("topic").asText()))
         .map(each -> each.path("topic").asText() + "-" + each.path("partition").asInt())
-        .containsExactlyInAnyOrderElementsOf(
-            select(stored, "start").stream().map(words -> words.get(1)).toList());
+        .containsExactlyInAnyOrderElementsOf(partitions);
   }
 }
