@@ -25,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A transactional producer inside a node, for features that copy records exactly once. It has the
@@ -35,8 +36,11 @@ import org.jspecify.annotations.Nullable;
 /// Errors: [TransactionException]. After one, the outcome is unknown, and the producer must not be
 /// used again; the next producer with its id settles the transaction.
 public final class OwnProducer {
-  /// The beginning of the transactional ids of nodes, which no client may use on a secured cluster.
-  public static final String ID_PREFIX = "__floe_";
+  private static final String ID_PREFIX = "__floe_";
+
+  /// Only ids with a topic's id in them, so that applications keep every id that they had.
+  private static final Pattern RESERVED_ID =
+      Pattern.compile(ID_PREFIX + "[a-z]+-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}-[0-9]+");
 
   /// Consumers that read committed wait this long for a transaction whose node has died, unless its
   /// id is used again.
@@ -74,8 +78,15 @@ public final class OwnProducer {
   private final Map<PartitionId, Integer> sequences = new HashMap<>();
   private ProducerIdentity identity;
 
+  /// Whether a transactional id is a node's, which no client may use on a secured cluster.
+  public static boolean isReserved(String transactionalId) {
+    return transactionalId.startsWith(ID_PREFIX) && RESERVED_ID.matcher(transactionalId).matches();
+  }
+
   /// Fences the id's earlier producers. When it returns, their transaction has ended in every
   /// partition.
+  ///
+  /// @param name `purpose-TOPICID-PARTITION`; no other form is reserved
   public OwnProducer(LogService node, String name) {
     this.node = node;
     this.id = ID_PREFIX + name;

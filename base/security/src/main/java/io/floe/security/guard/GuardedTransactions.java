@@ -130,7 +130,7 @@ public final class GuardedTransactions implements Transactions {
   }
 
   private Guard.Check needWrite(Caller caller, String transactionalId) {
-    if (transactionalId.startsWith(OwnProducer.ID_PREFIX) && !guard.isExempt(caller)) {
+    if (OwnProducer.isReserved(transactionalId) && !guard.isExempt(caller)) {
       // A client could otherwise commit half of a node's transaction.
       return Guard.check(false, caller, WRITE, ResourceType.TRANSACTIONAL_ID);
     }

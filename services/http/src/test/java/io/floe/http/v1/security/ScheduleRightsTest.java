@@ -57,10 +57,15 @@ final class ScheduleRightsTest {
             () ->
                 leader
                     .transactions()
-                    .initProducer(caller, OwnProducer.ID_PREFIX + "schedule", 1_000, null)
+                    .initProducer(
+                        caller, "__floe_schedule-" + partition.topic().value() + "-0", 1_000, null)
                     .toCompletableFuture()
                     .join())
         .hasCauseInstanceOf(AccessDeniedException.class);
+    assertThat(OwnProducer.isReserved("__floe_replay-" + partition.topic().value() + "-12"))
+        .isTrue();
+    assertThat(OwnProducer.isReserved("__floe_schedule-orders-0")).isFalse();
+    assertThat(OwnProducer.isReserved("__floe_orders")).isFalse();
 
     CLUSTER.allow("scheduler", "write", "topic", "payments", "*");
     outsider.send("POST", "/v1/topics/payments.later/records", RECORD).json(200);
