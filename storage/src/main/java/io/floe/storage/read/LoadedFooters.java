@@ -5,10 +5,12 @@ import io.floe.storage.StoreException;
 import io.floe.storage.format.BareDataFile;
 import io.floe.storage.format.ChecksummedFile;
 import io.floe.storage.format.SegmentFooter;
+import io.floe.storage.format.SparseIndex;
 import io.floe.storage.format.StoreLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -20,14 +22,26 @@ import org.slf4j.LoggerFactory;
 final class LoadedFooters {
   private static final Logger LOG = LoggerFactory.getLogger(LoadedFooters.class);
 
-  /// Footers kept in memory: at 16 KiB per entry and 64 MiB per segment, 128 KiB each.
-  private static final int FOOTERS_MAX = 256;
+  /// A footer takes 128 KiB for a segment of 64 MiB, so each GiB of heap serves 32 GiB of segments.
+  private static final long BUDGET_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
+  /// Covers the objects around the entries.
+  private static final int OVERHEAD_BYTES = 512;
+
+  private record Loaded(StoredSegment segment, long sizeBytes) {}
 
   private final StoreLayout layout;
   private final int indexIntervalBytes;
-  private final Map<SegmentId, StoredSegment> loaded = new LinkedHashMap<>(16, 0.75f, true);
+  private final long budgetBytes;
+  private final Map<SegmentId, Loaded> loaded = new LinkedHashMap<>();
+  private long loadedBytes;
 
   LoadedFooters(StoreLayout layout, int indexIntervalBytes) {
+    this(layout, indexIntervalBytes, BUDGET_BYTES);
+  }
+
+  LoadedFooters(StoreLayout layout, int indexIntervalBytes, long budgetBytes) {
+    this.budgetBytes = budgetBytes;
     this.layout = layout;
     this.indexIntervalBytes = indexIntervalBytes;
   }
@@ -41,20 +55,29 @@ final class LoadedFooters {
     SegmentFooter footer = read(segment);
     segment.show(
         footer.spec().baseOffset(), footer.endOffset(), footer.sizeBytes(), footer.index());
-    synchronized (loaded) {
-      loaded.put(segment.id, segment);
-      if (loaded.size() > FOOTERS_MAX) {
-        var eldest = loaded.values().iterator();
-        eldest.next().unload();
-        eldest.remove();
-      }
-    }
+    admit(
+        new Loaded(
+            segment, OVERHEAD_BYTES + (long) footer.index().size() * SparseIndex.ENTRY_BYTES));
     return new StoredSegment.View(
         footer.spec().baseOffset(),
         footer.endOffset(),
         footer.sizeBytes(),
         footer.index(),
         view.damaged());
+  }
+
+  /// Unloads the footers that were loaded first, but never the new one.
+  private synchronized void admit(Loaded footer) {
+    Loaded before = loaded.remove(footer.segment.id);
+    loaded.put(footer.segment.id, footer);
+    loadedBytes += footer.sizeBytes - (before == null ? 0 : before.sizeBytes);
+    for (Iterator<Loaded> eldest = loaded.values().iterator();
+        loadedBytes > budgetBytes && loaded.size() > 1; ) {
+      Loaded evicted = eldest.next();
+      evicted.segment.unload();
+      loadedBytes -= evicted.sizeBytes;
+      eldest.remove();
+    }
   }
 
   /// The footer of a sealed segment, made again from its data when it is missing or wrong.
