@@ -46,6 +46,7 @@
     <module>tooling/test-cluster</module>
     <module>services/http</module>
     <module>libraries/streams</module>
+    <module>libraries/persistence</module>
     <module>libraries/client</module>
     <module>libraries/embedded</module>
     <module>cli</module>
@@ -90,6 +91,9 @@
     <config.version>1.4.9</config.version>
     <kafka.version>4.4.0</kafka.version>
     <pekko.connectors.kafka.version>1.2.0</pekko.connectors.kafka.version>
+    <pekko.projection.version>1.0.0</pekko.projection.version>
+    <pekko.jdbc.version>1.1.1</pekko.jdbc.version>
+    <h2.version>2.5.252</h2.version>
     <agrona.version>2.4.1</agrona.version>
     <aeron.version>1.51.0</aeron.version>
     <aws.version>2.59.7</aws.version>
@@ -177,6 +181,10 @@
         </exclusions>
       </dependency>
       <dependency><groupId>com.typesafe</groupId><artifactId>config</artifactId><version>${config.version}</version></dependency>
+      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-projection-eventsourced_${scala.suffix}</artifactId><version>${pekko.projection.version}</version></dependency>
+      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-projection-jdbc_${scala.suffix}</artifactId><version>${pekko.projection.version}</version></dependency>
+      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-jdbc_${scala.suffix}</artifactId><version>${pekko.jdbc.version}</version></dependency>
+      <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>${h2.version}</version></dependency>
       <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>${agrona.version}</version></dependency>
       <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId><version>${aeron.version}</version></dependency>
       <dependency><groupId>io.aeron</groupId><artifactId>aeron-driver</artifactId><version>${aeron.version}</version></dependency>
@@ -256,6 +264,7 @@
       <dependency><groupId>io.floe</groupId><artifactId>floe-transport</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-consensus</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-journal</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.floe</groupId><artifactId>floe-persistence</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-spec</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-simulation</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.floe</groupId><artifactId>floe-actors</artifactId><version>${project.version}</version></dependency>

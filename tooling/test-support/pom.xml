@@ -27,5 +27,11 @@
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
     <!-- Only for SecuredLog. -->
     <dependency><groupId>io.floe</groupId><artifactId>floe-security</artifactId><optional>true</optional></dependency>
+    <!-- Only for ScalaTestRunner. -->
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-persistence-tck_${scala.suffix}</artifactId>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 </project>

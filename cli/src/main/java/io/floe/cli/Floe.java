@@ -21,6 +21,7 @@ import io.floe.cli.perf.PerfCommand;
 import io.floe.cli.process.FatalErrors;
 import io.floe.cli.process.NodeProcessException;
 import io.floe.cli.records.ConsumeCommand;
+import io.floe.cli.records.GetCommand;
 import io.floe.cli.records.ProduceCommand;
 import io.floe.cli.recovery.MetadataCommands;
 import io.floe.cli.schedule.ScheduleCommand;
@@ -81,6 +82,7 @@ import picocli.CommandLine.Spec;
       QuotaCommand.class,
       ProduceCommand.class,
       ConsumeCommand.class,
+      GetCommand.class,
       PerfCommand.class,
       InspectCommand.class,
       CompletionCommand.class,

@@ -12,6 +12,8 @@ import io.floe.actors.compaction.CompactionSettings;
 import io.floe.actors.compaction.Compactor;
 import io.floe.actors.compaction.message.CompactionCalls;
 import io.floe.actors.dispatch.DataPathExecutor;
+import io.floe.actors.keys.IndexDirectory;
+import io.floe.actors.keys.KeyIndexes;
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.AppliedEntry;
 import io.floe.actors.metadata.MetadataProtocol;
@@ -200,6 +202,8 @@ final class NodeComponents {
     MetadataFreshness freshness = new MetadataFreshness(metadata, System::nanoTime);
     spawnWatched(MetadataProbe.create(freshness, metadataLog), "metadata-probe");
     ReplicaPartitions replicas = new ReplicaPartitions(shared, readable, freshness);
+    IndexDirectory keyIndexes = new IndexDirectory(parts.jobs());
+    parts.directory().provideKeys(keyIndexes);
     partitions =
         new Partitions(shared, parts.directory(), replicas, freshness, this::spawnRouter, metadata);
     Replication.Writers writers = new LocalWriters(guardian);
@@ -282,7 +286,10 @@ final class NodeComponents {
                 NodeTransactions.create(
                     node,
                     TransactionSettings.of(context.getSystem().settings().config()),
-                    this::spawnWatched));
+                    this::spawnWatched),
+            node ->
+                new KeyIndexes(
+                    node, keyIndexes, parts.keysDirectory(), parts.repairBytesPerSecond()));
     spawnWatched(
         Retention.create(
             shared, parts.directory(), log::metadata, parts.retentionInterval(), rolls),

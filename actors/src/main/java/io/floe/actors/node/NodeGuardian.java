@@ -38,6 +38,7 @@ import io.floe.storage.RecoveredSegment;
 import io.floe.storage.SegmentStore;
 import io.floe.transport.TransportException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -131,6 +132,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
       Duration retentionInterval,
       Duration metricsRefreshInterval,
       ScrubSettings scrub,
+      Path keysDirectory,
       DataPlaneHolder plane,
       long pendingBytesMax,
       WriterSettings writerSettings,

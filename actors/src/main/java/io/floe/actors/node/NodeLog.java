@@ -3,6 +3,7 @@ package io.floe.actors.node;
 import io.floe.actors.admin.HealthSources;
 import io.floe.actors.admin.NodeAdmin;
 import io.floe.actors.admin.ReplicationOperations;
+import io.floe.actors.keys.KeyIndexes;
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.MetadataProtocol;
 import io.floe.actors.metrics.TrafficMetrics;
@@ -19,6 +20,7 @@ import io.floe.api.health.Findings;
 import io.floe.api.jobs.Jobs;
 import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.AppendTarget;
+import io.floe.api.log.KeyIndexStatus;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
@@ -39,6 +41,8 @@ import io.floe.model.ClusterClock;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.keys.KeyPage;
+import io.floe.model.keys.KeyQuery;
 import io.floe.model.metadata.MetadataState;
 import io.floe.storage.SegmentStore;
 import java.time.Duration;
@@ -88,6 +92,7 @@ final class NodeLog implements LogService, Log {
   private final @Nullable TlsFiles clusterTls;
 
   private final NodeTransactions transactions;
+  private final KeyIndexes keys;
   private volatile Groups groups = Groups.NONE;
   private volatile MetadataState metadata;
   private volatile Set<NodeId> live = Set.of();
@@ -115,7 +120,8 @@ final class NodeLog implements LogService, Log {
       TieringAdmin tiering,
       Function<NodeId, @Nullable HostPort> nativeAddresses,
       @Nullable TlsFiles clusterTls,
-      Function<LogService, NodeTransactions> createTransactions) {
+      Function<LogService, NodeTransactions> createTransactions,
+      Function<LogService, KeyIndexes> createKeys) {
     this.clusterTls = clusterTls;
     this.peers = peers;
     this.clock = clock;
@@ -155,6 +161,7 @@ final class NodeLog implements LogService, Log {
     this.transactions = createTransactions.apply(this);
     OwnAppends.serve(this);
     Schedulers.start(this, partitions.schedules());
+    keys = createKeys.apply(this);
   }
 
   void publish(MetadataState applied) {
@@ -259,6 +266,16 @@ final class NodeLog implements LogService, Log {
   @Override
   public @Nullable ScheduleStatus schedule(Caller caller, PartitionId id) {
     return partitions.schedule(id);
+  }
+
+  @Override
+  public CompletionStage<KeyPage> readKey(Caller caller, PartitionId id, KeyQuery query) {
+    return keys.read(id, query);
+  }
+
+  @Override
+  public @Nullable KeyIndexStatus keyIndex(Caller caller, PartitionId id) {
+    return keys.status(id);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.floe.actors.node;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import io.floe.actors.keys.KeyIndexes;
 import io.floe.actors.log.LogService;
 import io.floe.actors.metadata.MetadataSettings;
 import io.floe.actors.partition.PartitionDirectory;
@@ -133,6 +134,7 @@ final class NodeStart {
             floe.getDuration("retention.check-interval"),
             floe.getDuration("metrics.refresh-interval"),
             dataPlane.scrub(settings.dataDir()),
+            settings.dataDir().resolve(KeyIndexes.DIRECTORY),
             new DataPlaneHolder(jobs, dataPlane.keys(), security.reloadInterval()),
             floe.getBytes("partition.pending-bytes-max"),
             writerSettings(floe.getConfig("partition")),

@@ -1,6 +1,7 @@
 package io.floe.actors.partition;
 
 import io.floe.api.transaction.TransactionalWrite;
+import io.floe.consensus.replication.core.VersionClaim;
 
 /// Who an append comes from, which decides how the writer checks it.
 sealed interface AppendKind {
@@ -11,6 +12,9 @@ sealed interface AppendKind {
 
   /// A client's records in a transaction.
   record Transactional(TransactionalWrite write) implements AppendKind {}
+
+  /// A client's records for a versioned topic, after their lookup.
+  record Versioned(VersionClaim claim) implements AppendKind {}
 
   /// The marker that ends the transaction with this number.
   record TransactionEnd(int number) implements AppendKind {}

@@ -1,9 +1,11 @@
 package io.floe.actors.partition;
 
+import io.floe.actors.keys.VersionLookups;
 import io.floe.actors.metrics.TopicTraffic;
 import io.floe.actors.transit.Passage;
 import io.floe.api.limits.Limit;
 import io.floe.api.log.AppendResult;
+import io.floe.consensus.replication.core.VersionClaim;
 import io.floe.model.ClusterClock;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchHeader;
@@ -38,6 +40,14 @@ final class AppendLimiter {
   private final AtomicLong pendingBytes = new AtomicLong();
   private final Set<Answer> unanswered = ConcurrentHashMap.newKeySet();
   private volatile boolean isStopped;
+
+  /// Null unless the topic is versioned. Set before the partition is published.
+  private @Nullable VersionLookups lookups;
+
+  /// Makes every append pass the lookups on its way to the router.
+  void lookUpVersions(VersionLookups given) {
+    lookups = given;
+  }
 
   AppendLimiter(PartitionId id, long pendingBytesMax, TopicTraffic traffic) {
     this.traffic = traffic;
@@ -114,9 +124,16 @@ final class AppendLimiter {
       answer.exceeded = batch.hasRemaining() ? Limit.PENDING_APPENDS : Limit.RECOMPRESSION_MEMORY;
       answer.taken();
     }
-    router.tell(
+    PartitionCommand.Append append =
         new PartitionCommand.Append(
-            isOverload ? EMPTY : batch, info, connection, isOverload, kind, answer));
+            isOverload ? EMPTY : batch, info, connection, isOverload, kind, answer);
+    if (lookups == null) {
+      router.tell(append);
+    } else {
+      lookups.submit(
+          !isOverload && kind == AppendKind.Plain.PLAIN ? batch : null,
+          new Lookup(router, append, answer));
+    }
     if (isStopped) {
       // stop() may have run before this append was registered.
       answer.unknown();
@@ -129,6 +146,33 @@ final class AppendLimiter {
     unanswered.forEach(Answer::unknown);
   }
 
+  /// An append that waits for its versions.
+  private record Lookup(
+      ActorRef<PartitionCommand> router, PartitionCommand.Append append, Answer answer)
+      implements VersionLookups.Receiver {
+    @Override
+    public void found(@Nullable VersionClaim claim) {
+      router.tell(
+          claim == null
+              ? append
+              : new PartitionCommand.Append(
+                  append.batch(),
+                  append.info(),
+                  append.connection(),
+                  false,
+                  new AppendKind.Versioned(claim),
+                  answer));
+    }
+
+    @Override
+    public void unavailable(String cause) {
+      answer.lookupProblem = cause;
+      answer.taken();
+      router.tell(
+          new PartitionCommand.Append(EMPTY, append.info(), append.connection(), true, answer));
+    }
+  }
+
   /// The callbacks of one append. Only the first result is delivered.
   private final class Answer implements PartitionCommand.Appender {
     private final BatchInfo info;
@@ -139,6 +183,9 @@ final class AppendLimiter {
 
     /// Why the append was passed on without its bytes. Set before it is sent.
     private @Nullable Limit exceeded;
+
+    /// Why its versions could not be looked up. Set before it is sent.
+    private @Nullable String lookupProblem;
 
     private int records;
     private Passage passage = Passage.DIRECT;
@@ -175,8 +222,15 @@ final class AppendLimiter {
     }
 
     @Override
-    public void accept(AppendResult result) {
+    public void accept(AppendResult given) {
       if (unanswered.remove(this)) {
+        AppendResult result =
+            lookupProblem != null
+                    && given instanceof AppendResult.Refused overload
+                    && overload.reason() == AppendResult.Reason.OVERLOADED
+                ? new AppendResult.Refused(
+                    overload.reason(), "partition " + id + ": " + lookupProblem)
+                : given;
         pendingBytes.addAndGet(-info.sizeBytes());
         if (isCounted) {
           traffic.appendAnswered(result, info.sizeBytes(), records, System.nanoTime() - startNanos);

@@ -6,6 +6,7 @@ import io.floe.api.log.LogReadException;
 import io.floe.api.transaction.TransactionalWrite;
 import io.floe.consensus.replication.core.MirrorGate;
 import io.floe.consensus.replication.core.ProducerState;
+import io.floe.consensus.replication.core.VersionClaim;
 import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterEvent;
 import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
@@ -101,6 +102,8 @@ sealed interface PartitionCommand {
       return switch (kind) {
         case AppendKind.Plain _ -> new WriterEvent.Append(token, info, connection);
         case AppendKind.Mirrored _ -> new WriterEvent.Append(token, info);
+        case AppendKind.Versioned(VersionClaim claim) ->
+            new WriterEvent.AppendVersioned(token, info, connection, claim);
         case AppendKind.Transactional(TransactionalWrite write) ->
             new WriterEvent.AppendTransactional(
                 token, info, connection, write.transactionalId(), write.addsPartition());

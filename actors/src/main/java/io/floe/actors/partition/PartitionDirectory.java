@@ -1,5 +1,6 @@
 package io.floe.actors.partition;
 
+import io.floe.actors.keys.IndexDirectory;
 import io.floe.actors.transit.Passage;
 import io.floe.actors.transit.RelayedAppend;
 import io.floe.api.log.AppendResult;
@@ -11,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,17 @@ public final class PartitionDirectory implements RelayedAppend.Writers {
   private final ConcurrentHashMap<PartitionId, ServedPartition> served = new ConcurrentHashMap<>();
 
   private final Map<PartitionId, ScheduleStatus> schedules = new ConcurrentHashMap<>();
+
+  private @Nullable IndexDirectory keys;
+
+  /// Must be called before a versioned partition starts.
+  public void provideKeys(IndexDirectory given) {
+    keys = given;
+  }
+
+  IndexDirectory keys() {
+    return Objects.requireNonNull(keys);
+  }
 
   /// What the scheduler of a partition has reported last; null if none runs here.
   public @Nullable ScheduleStatus schedule(PartitionId id) {

@@ -15,6 +15,7 @@ import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
 import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.KeyConfigs;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
@@ -184,7 +185,8 @@ public final class Partitions {
             PartitionRouter.create(shared, state, PartitionSettings.of(topic)),
             "partition-" + id + "-" + leaderships++);
     routers.put(id, router);
-    directory.put(ServedPartition.led(shared, state, router, directory));
+    directory.put(
+        ServedPartition.led(shared, state, router, directory, KeyConfigs.isVersioned(topic)));
   }
 
   /// Makes the writer of a segment end, if it runs here, and lets none begin; then completes

@@ -47,6 +47,11 @@ final class Refusals {
           refused(AppendResult.Reason.UNKNOWN_PARTITION, partition, "it was deleted");
       case OVERLOADED ->
           refused(AppendResult.Reason.OVERLOADED, partition, "too many appends are in flight");
+      case VERSION_UNSETTLED ->
+          refused(
+              AppendResult.Reason.OVERLOADED,
+              partition,
+              "the last version of a key is not settled yet");
       case NO_SPACE ->
           append.isOverload()
               ? refused(AppendResult.Reason.OVERLOADED, partition, "too many appends are in flight")

@@ -29,6 +29,7 @@ import io.floe.consensus.replication.core.lifecycle.WriterHost;
 import io.floe.consensus.replication.core.lifecycle.WriterRules;
 import io.floe.model.NodeId;
 import io.floe.model.batch.BatchKind;
+import io.floe.model.keys.VersionConflict;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.storage.OpenSegment;
@@ -700,6 +701,11 @@ final class SegmentWriter extends AbstractMatchingBehavior<SegmentWriterCommand>
     @Override
     public TransactionEffects transactions() {
       return transactions;
+    }
+
+    @Override
+    public void versionConflict(long token, VersionConflict conflict) {
+      answer(token, new AppendResult.Refused(conflict));
     }
 
     @Override

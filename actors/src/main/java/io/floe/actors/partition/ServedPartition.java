@@ -1,5 +1,6 @@
 package io.floe.actors.partition;
 
+import io.floe.actors.keys.VersionLookups;
 import io.floe.actors.metrics.TopicTraffic;
 import io.floe.actors.transit.Passage;
 import io.floe.actors.transit.RelayedAppend;
@@ -55,6 +56,9 @@ final class ServedPartition implements PartitionLog {
   /// Set before a partition that takes appends is published.
   private @Nullable ParcelRoute parcels;
 
+  /// As [#parcels]; null unless the topic is versioned.
+  private @Nullable VersionLookups lookups;
+
   ServedPartition(
       PartitionState state,
       LocalSegmentSource replicas,
@@ -96,8 +100,13 @@ final class ServedPartition implements PartitionLog {
       PartitionShared shared,
       PartitionState state,
       ActorRef<PartitionCommand> router,
-      PartitionDirectory directory) {
+      PartitionDirectory directory,
+      boolean isVersioned) {
     ServedPartition served = of(shared, state, router);
+    if (isVersioned) {
+      served.lookups = directory.keys().lookups(served);
+      served.appends.lookUpVersions(served.lookups);
+    }
     served.parcels = new ParcelRoute(shared.transit(), directory, state);
     return served;
   }
@@ -246,8 +255,30 @@ final class ServedPartition implements PartitionLog {
       Passage passage,
       Runnable onTaken,
       Consumer<AppendResult> onResult) {
-    Consumer<AppendResult> timed = duplicateTimes.around(batch, onResult);
+    Consumer<AppendResult> timed =
+        duplicateTimes.around(
+            batch, lookups == null ? onResult : confirmingConflicts(lookups, onResult));
     appends.send(router(), batch, info, connection, kind, passage, onTaken, timed);
+  }
+
+  /// A deposed leader's last version of a key may be outdated.
+  private Consumer<AppendResult> confirmingConflicts(
+      VersionLookups counter, Consumer<AppendResult> onResult) {
+    return result -> {
+      if (result instanceof AppendResult.Refused refused && refused.conflict() != null) {
+        counter.countConflict();
+        var _ =
+            confirmLeadership()
+                .thenAccept(
+                    isConfirmed ->
+                        ListenerCallback.run(
+                            () ->
+                                onResult.accept(
+                                    isConfirmed ? refused : PartitionDirectory.notWriter(id()))));
+      } else {
+        onResult.accept(result);
+      }
+    };
   }
 
   /// Takes a batch that has been through another node's parcels.

@@ -2,25 +2,20 @@ package io.floe.actors.schedule;
 
 import io.floe.api.Caller;
 import io.floe.api.log.Log;
-import io.floe.api.log.LogRead;
+import io.floe.api.log.LogScan;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.producer.OwnProducer;
 import io.floe.api.transaction.TransactionException;
 import io.floe.consensus.schedule.Progress;
 import io.floe.consensus.schedule.ScheduleHost;
-import io.floe.model.LogSlice;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchHeader;
-import io.floe.model.batch.BatchValidation;
-import io.floe.model.batch.CodecUnavailableException;
-import io.floe.model.batch.InvalidBatchException;
 import io.floe.model.batch.RecordCursor;
 import io.floe.model.batch.RecordHeader;
 import io.floe.model.batch.SharedReaders;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.schedule.ScheduleHeaders;
 import io.floe.model.transaction.Isolation;
-import io.floe.model.transaction.VisibleBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -144,47 +139,29 @@ final class NodeScheduleHost implements ScheduleHost {
     owner.busy(null);
     // Virtual threads are not preempted, and a long scan must not delay other work.
     Thread.yield();
-    long next =
-        switch (await(log().read(from, bytesMax, Isolation.READ_COMMITTED))) {
-          case LogRead.Batches batches -> visit(batches, from, end, visitor);
-          case LogRead.AtEnd gap -> gap.highWatermark();
-          case LogRead.OutOfRange deleted -> deleted.logStartOffset();
-          case LogRead.Damaged damaged -> throw damaged(from, damaged.message());
-          case LogRead.Failed failed ->
-              throw new Failure("offset " + from + " cannot be read: " + failed.message(), false);
-        };
+    long next;
+    try {
+      next =
+          LogScan.read(
+              log(),
+              from,
+              end,
+              bytesMax,
+              Isolation.READ_COMMITTED,
+              (bytes, at, isVisible) -> {
+                if (isVisible) {
+                  SharedReaders.read(bytes, at, records -> visit(records, from, end, visitor));
+                }
+                readBytes += BatchHeader.sizeBytes(bytes, at);
+                readOffsets += BatchHeader.lastOffsetDelta(bytes, at) + 1;
+              });
+    } catch (IOException e) {
+      throw new Failure(String.valueOf(e.getMessage()), e instanceof LogScan.Damaged);
+    }
     if (next <= from) {
       throw new Failure("offset " + from + " is not readable yet", false);
     }
     return Math.min(next, end);
-  }
-
-  private long visit(LogRead.Batches batches, long from, long end, Consumer<RecordCursor> visitor) {
-    long next = from;
-    try (LogSlice slice = batches.slice()) {
-      ByteBuffer bytes = slice.asBuffer();
-      VisibleBatches visible = VisibleBatches.of(batches.aborts());
-      for (int at = bytes.position();
-          at < bytes.limit() && next < end;
-          at += BatchHeader.sizeBytes(bytes, at)) {
-        BatchValidation.Refused damage =
-            BatchValidation.checkIntegrity(bytes, at, Integer.MAX_VALUE);
-        if (damage != null) {
-          throw damaged(next, damage.message());
-        }
-        if (visible.contains(bytes, at)) {
-          SharedReaders.read(bytes, at, records -> visit(records, from, end, visitor));
-        }
-        next = BatchHeader.nextOffset(bytes, at);
-        readBytes += BatchHeader.sizeBytes(bytes, at);
-        readOffsets += BatchHeader.lastOffsetDelta(bytes, at) + 1;
-      }
-      return next;
-    } catch (InvalidBatchException e) {
-      throw damaged(next, String.valueOf(e.getMessage()));
-    } catch (IOException | CodecUnavailableException e) {
-      throw new Failure("offset " + next + " cannot be read: " + e.getMessage(), false);
-    }
   }
 
   private static boolean visit(
@@ -195,10 +172,6 @@ final class NodeScheduleHost implements ScheduleHost {
       }
     }
     return true;
-  }
-
-  private static Failure damaged(long offset, String cause) {
-    return new Failure("the records at offset " + offset + " are damaged: " + cause, true);
   }
 
   @Override
@@ -253,13 +226,7 @@ final class NodeScheduleHost implements ScheduleHost {
       throw new Failure(
           String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), false);
     } catch (TimeoutException | InterruptedException _) {
-      var _ =
-          result.thenAccept(
-              late -> {
-                if (late instanceof LogRead read) {
-                  read.discard();
-                }
-              });
+
       throw new Failure("its log does not answer", false);
     }
   }

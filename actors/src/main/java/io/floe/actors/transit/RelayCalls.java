@@ -27,6 +27,7 @@ import io.floe.model.batch.BatchKind;
 import io.floe.model.bytes.Format;
 import io.floe.model.bytes.FormatVersion;
 import io.floe.model.bytes.MessageFormats;
+import io.floe.model.keys.VersionConflict;
 import io.floe.model.metadata.IdFormats;
 import io.floe.model.transaction.TransactionError;
 import java.nio.ByteBuffer;
@@ -99,6 +100,10 @@ final class RelayCalls {
   private static final Format<BlockRef> BLOCK =
       record(BlockRef.class, IdFormats.NODE, I64, I64, I64, I32, I32, I32);
 
+  /// Only Kafka's producers use a relay, and they get a conflict as text.
+  private static final Format<@Nullable VersionConflict> NO_CONFLICT =
+      Format.<@Nullable VersionConflict>of(VersionConflict.class, 0, (_, _) -> {}, _ -> null);
+
   private static final Format<AppendResult> RESULT =
       union(AppendResult.class)
           .add(1, AppendResult.Acked.class, I64, I64, FLAG, I64)
@@ -107,7 +112,8 @@ final class RelayCalls {
               AppendResult.Refused.class,
               named(AppendResult.Reason.class),
               TEXT,
-              nullable(named(TransactionError.class)))
+              nullable(named(TransactionError.class)),
+              NO_CONFLICT)
           .add(3, AppendResult.Unknown.class, TEXT)
           .build();
 

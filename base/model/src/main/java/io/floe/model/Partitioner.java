@@ -7,6 +7,9 @@ package io.floe.model;
 /// public domain) of the key's bytes with seed 0x9747b28c, its sign bit cleared, modulo the number
 /// of partitions.
 public final class Partitioner {
+  /// Pekko Persistence divides all entities into this many slices.
+  public static final int SLICES = 1024;
+
   private static final int SEED = 0x9747b28c;
   private static final int MULTIPLIER = 0x5bd1e995;
   private static final int SHIFT = 24;
@@ -15,6 +18,16 @@ public final class Partitioner {
 
   public static int partitionOf(byte[] key, int partitions) {
     return (murmur2(key) & Integer.MAX_VALUE) % partitions;
+  }
+
+  /// The slice that Pekko Persistence gives a persistence id.
+  public static int sliceOf(String persistenceId) {
+    return Math.abs(persistenceId.hashCode() % SLICES);
+  }
+
+  /// Each partition has one range of slices.
+  public static int partitionOfSlice(int slice, int partitions) {
+    return slice * partitions / SLICES;
   }
 
   public static int murmur2(byte[] bytes) {

@@ -11,6 +11,7 @@ import io.floe.cli.options.HelpOption;
 import io.floe.cli.output.Json;
 import io.floe.cli.output.StandardOutput;
 import io.floe.cli.output.TextTable;
+import io.floe.http.v1.records.KeyRoutes;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.ConfigLayer;
 import io.floe.model.metadata.OffsetGaps;
@@ -64,6 +65,10 @@ public final class TopicDescribeCommand implements Runnable {
             out.line("");
           }
           writeText(out, topic, compaction, log.segments().gaps(name));
+          KeyRoutes.Index index = KeyIndexOutput.ask(node, topic);
+          if (index != null) {
+            KeyIndexOutput.lines(index).forEach(line -> out.line("  " + line));
+          }
         }
         isFirst = false;
       }

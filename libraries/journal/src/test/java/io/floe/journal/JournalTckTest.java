@@ -3,6 +3,7 @@ package io.floe.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
+import io.floe.testsupport.ScalaTestRunner;
 import java.io.Serial;
 import java.nio.file.Path;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.floe.api.group.Groups;
 import io.floe.api.group.Membership;
 import io.floe.api.log.AppendResult;
 import io.floe.api.log.IsolatedPartition;
+import io.floe.api.log.KeyReadException;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
@@ -14,6 +15,9 @@ import io.floe.api.transaction.Transactions;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.keys.KeyLayout;
+import io.floe.model.keys.KeyPage;
+import io.floe.model.keys.KeyQuery;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
@@ -283,6 +287,20 @@ final class InNodeLog implements LogClient {
     NodeId node = partition.last().writer().node();
     String address = node.equals(log.nodeId()) ? null : log.nativeAddress(node);
     return address == null ? null : HostPort.parse(address);
+  }
+
+  @Override
+  public CompletionStage<KeyLayout> describeKeys(TopicId id) {
+    TopicRecord topic = log.metadata().topic(id);
+    return topic == null
+        ? CompletableFuture.failedStage(KeyReadException.unavailable("there is no such topic"))
+        : CompletableFuture.completedStage(KeyLayout.of(topic));
+  }
+
+  @Override
+  public CompletionStage<KeyPage> readKey(PartitionId id, KeyQuery query) {
+    RemoteCalls elsewhere = log.partition(CALLER, id) == null ? elsewhere(id) : null;
+    return elsewhere == null ? log.readKey(CALLER, id, query) : elsewhere.readKey(id, query);
   }
 
   @Override

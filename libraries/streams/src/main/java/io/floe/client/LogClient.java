@@ -5,6 +5,10 @@ import io.floe.api.group.GroupHeartbeat;
 import io.floe.api.group.Groups;
 import io.floe.api.group.Membership;
 import io.floe.model.PartitionId;
+import io.floe.model.TopicId;
+import io.floe.model.keys.KeyLayout;
+import io.floe.model.keys.KeyPage;
+import io.floe.model.keys.KeyQuery;
 import io.floe.model.transaction.Isolation;
 import io.floe.model.transaction.ProducerIdentity;
 import java.nio.ByteBuffer;
@@ -71,6 +75,12 @@ sealed interface LogClient extends AutoCloseable permits InNodeLog, RemoteLog {
   interface Await {
     void cancel();
   }
+
+  /// How a topic keeps its keys. Errors: as [#readKey].
+  CompletionStage<KeyLayout> describeKeys(TopicId topic);
+
+  /// One read by key. Errors: the stage fails with `KeyReadException` or `ClientSecurityException`.
+  CompletionStage<KeyPage> readKey(PartitionId id, KeyQuery query);
 
   /// The cluster's consumer groups.
   Groups groups();

@@ -2,6 +2,7 @@ package io.floe.client;
 
 import io.floe.actors.node.HostPort;
 import io.floe.api.group.GroupError;
+import io.floe.api.log.KeyReadException;
 import io.floe.api.share.ShareError;
 import io.floe.api.wire.Frame;
 import io.floe.api.wire.FrameWriter;
@@ -320,6 +321,13 @@ final class NodeConnection {
           received(new ReplyCodec.Received(next.correlation(), noTransactions(node)));
         } else if (node.version() < Wire.SHARE_GROUPS_SINCE && request.needsShareGroups()) {
           received(new ReplyCodec.Received(next.correlation(), noShareGroups(node, request)));
+        } else if (node.version() < Wire.KEYS_SINCE && request.needsKeys()) {
+          String message =
+              "the node at %s cannot read by key: upgrade the cluster".formatted(address);
+          received(
+              new ReplyCodec.Received(
+                  next.correlation(),
+                  new Reply.KeyNotRead(KeyReadException.Kind.INVALID, message)));
         } else if (bytes <= frameBytesMax) {
           out.put(frame);
         } else {

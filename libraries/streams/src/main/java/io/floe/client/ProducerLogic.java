@@ -516,7 +516,7 @@ sealed class ProducerLogic<K, V, P extends @Nullable Object> extends TimerGraphS
       case NOT_VERIFIED ->
           unverified != null && unverified.isRetriable() ? null : Reason.INVALID_BATCH;
       // A remote denial is an AppendOutcome.Denied, and a node trusts its own streams.
-      case NOT_AUTHORIZED, MIRRORED -> Reason.INVALID_BATCH;
+      case NOT_AUTHORIZED, MIRRORED, VERSION_CONFLICT -> Reason.INVALID_BATCH;
     };
   }
 

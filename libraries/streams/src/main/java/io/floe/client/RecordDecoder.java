@@ -59,7 +59,7 @@ final class RecordDecoder<K, V> implements SourceStage.Decoder<ConsumerRecord<K,
         while (cursor.next()) {
           if (cursor.offset() >= fromOffset) {
             offset = cursor.offset();
-            ConsumerRecord<K, V> record = record();
+            ConsumerRecord<K, V> record = record(partition, epoch, cursor, keys, values);
             offset++;
             return record;
           }
@@ -69,21 +69,27 @@ final class RecordDecoder<K, V> implements SourceStage.Decoder<ConsumerRecord<K,
         throw new ConsumerException.Undecodable(partition, offset, e);
       }
     }
+  }
 
-    private ConsumerRecord<K, V> record() {
-      ByteBuffer key = cursor.key();
-      ByteBuffer value = cursor.value();
-      String topic = partition.topic();
-      return new ConsumerRecord<>(
-          topic,
-          partition.partition(),
-          offset,
-          cursor.timestamp(),
-          epoch,
-          key == null ? null : keys.deserialize(topic, copy(key)),
-          value == null ? null : values.deserialize(topic, copy(value)),
-          cursor.headerCount() == 0 ? List.of() : headers(cursor.headers()));
-    }
+  /// The cursor's current record.
+  static <K, V> ConsumerRecord<K, V> record(
+      TopicPartition partition,
+      int epoch,
+      RecordCursor cursor,
+      Deserializer<K> keys,
+      Deserializer<V> values) {
+    ByteBuffer key = cursor.key();
+    ByteBuffer value = cursor.value();
+    String topic = partition.topic();
+    return new ConsumerRecord<>(
+        topic,
+        partition.partition(),
+        cursor.offset(),
+        cursor.timestamp(),
+        epoch,
+        key == null ? null : keys.deserialize(topic, copy(key)),
+        value == null ? null : values.deserialize(topic, copy(value)),
+        cursor.headerCount() == 0 ? List.of() : headers(cursor.headers()));
   }
 
   private static List<Header> headers(List<RecordHeader> found) {

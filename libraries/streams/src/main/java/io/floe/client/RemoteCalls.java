@@ -2,10 +2,13 @@ package io.floe.client;
 
 import io.floe.actors.node.HostPort;
 import io.floe.api.log.AppendResult;
+import io.floe.api.log.KeyReadException;
 import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
 import io.floe.model.Exhaustive;
 import io.floe.model.PartitionId;
+import io.floe.model.keys.KeyPage;
+import io.floe.model.keys.KeyQuery;
 import io.floe.model.transaction.Isolation;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -87,6 +90,8 @@ final class RemoteCalls {
               appended.logStartOffset(),
               appended.isDuplicate(),
               appended.logAppendTime()));
+    } else if (reply instanceof Reply.Conflict refused) {
+      return new AppendOutcome.Of(new AppendResult.Refused(refused.conflict()));
     } else if (reply instanceof Reply.AppendUnknown unknown) {
       return unknown(unknown.message());
     } else if (reply instanceof Reply.AppendRefused failed) {
@@ -256,6 +261,36 @@ final class RemoteCalls {
       };
     }
     return new PartitionReader.TryAgain("unexpected reply to a read: " + reply);
+  }
+
+  CompletionStage<KeyPage> readKey(PartitionId id, KeyQuery query) {
+    return askKeys(writers.apply(id), new Request.ReadKey(id, query), Reply.KeyRead.class)
+        .thenApply(Reply.KeyRead::page);
+  }
+
+  <R extends Reply> CompletionStage<R> askKeys(
+      @Nullable HostPort node, Request request, Class<R> success) {
+    CompletableFuture<Reply> response =
+        node == null
+            ? CompletableFuture.completedFuture(
+                new Reply.KeyNotRead(KeyReadException.Kind.NOT_LEADER, NO_WRITER))
+            : connections.ask(node, request);
+    return response.handle(
+        (reply, failure) -> {
+          if (success.isInstance(reply)) {
+            return success.cast(reply);
+          }
+          ClientSecurityException refusal = ClientErrors.refusal(failure);
+          if (refusal != null) {
+            throw refusal;
+          }
+          misrouted.run();
+          throw reply instanceof Reply.KeyNotRead not
+              ? new KeyReadException(not.kind(), not.message())
+              : failure == null
+                  ? KeyReadException.unavailable("unexpected reply: " + reply)
+                  : KeyReadException.from(failure);
+        });
   }
 
   LogClient.Await awaitBeyond(PartitionId id, long offset, Isolation isolation, Runnable wake) {

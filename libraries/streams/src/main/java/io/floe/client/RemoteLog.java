@@ -8,6 +8,9 @@ import io.floe.api.wire.Reply;
 import io.floe.api.wire.Request;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.keys.KeyLayout;
+import io.floe.model.keys.KeyPage;
+import io.floe.model.keys.KeyQuery;
 import io.floe.model.transaction.Isolation;
 import io.floe.model.transaction.ProducerIdentity;
 import java.nio.ByteBuffer;
@@ -223,6 +226,23 @@ final class RemoteLog implements LogClient {
   @Override
   public Await awaitBeyond(PartitionId id, long offset, Isolation isolation, Runnable wake) {
     return calls.awaitBeyond(id, offset, isolation, wake);
+  }
+
+  @Override
+  public CompletionStage<KeyLayout> describeKeys(TopicId topic) {
+    PartitionId first = new PartitionId(topic, 0);
+    HostPort leader = writer(first);
+    return calls
+        .askKeys(
+            leader == null ? cluster.anyNode() : leader,
+            new Request.DescribeKeys(first),
+            Reply.KeysDescribed.class)
+        .thenApply(Reply.KeysDescribed::layout);
+  }
+
+  @Override
+  public CompletionStage<KeyPage> readKey(PartitionId id, KeyQuery query) {
+    return calls.readKey(id, query);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.floe.api.admin;
 
 import io.floe.api.Caller;
+import io.floe.model.metadata.KeyConfigs;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.mirror.MirrorTopic;
@@ -32,6 +33,12 @@ public sealed interface TrimResult {
         return caller.equals(Caller.NODE)
             ? null
             : new NotAllowed("topic " + topic.name() + " is internal");
+      }
+      if (KeyConfigs.isVersioned(topic)) {
+        return new NotAllowed(
+            "topic "
+                + topic.name()
+                + " is versioned, and a key that lost its records would start again at version 1");
       }
       return topic.allowsDeletion()
           ? null

@@ -18,6 +18,7 @@ import io.floe.model.batch.RecordRules;
 import io.floe.model.batch.RecordValidation;
 import io.floe.model.batch.ValueCheck;
 import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.KeyConfigs;
 import io.floe.model.metadata.ScheduleConfigs;
 import io.floe.model.metadata.TopicRecord;
 import java.nio.ByteBuffer;
@@ -339,7 +340,12 @@ public final class Admission {
       @Nullable FeatureLevel level,
       RegistryView registry) {
     String targetName = ScheduleConfigs.target(topic);
-    if (targetName == null && !TopicRules.checksValues(topic)) {
+    boolean isVersioned = KeyConfigs.isVersioned(topic);
+    if (isVersioned && partition < 0) {
+      return invalid(
+          "topic " + topic.name() + " is versioned, and takes only the records of producers");
+    }
+    if (targetName == null && !isVersioned && !TopicRules.checksValues(topic)) {
       return checkBatch(topic, batch, level, null);
     }
     TopicRecord target = targetOf(topic);
@@ -354,15 +360,13 @@ public final class Admission {
             "the topic has floe.schema.validation, which needs io.floe:floe-schemas on the class"
                 + " path of the partition's leader");
       }
-      Result result =
-          checkBatch(
-              rules,
-              batch,
-              level,
-              target == null
+      ValueCheck records =
+          isVersioned
+              ? new VersionCheck(topic, partition, values)
+              : target == null
                   ? values
-                  : new ScheduleCheck(
-                      topic, partition, target, clock.now().latestMillis(), values));
+                  : new ScheduleCheck(topic, partition, target, clock.now().latestMillis(), values);
+      Result result = checkBatch(rules, batch, level, records);
       return values != null && values.hasMissedSchema() && !registry.isConfirmed()
           ? new Unconfirmed()
           : result;
@@ -402,6 +406,12 @@ public final class Admission {
               .formatted(FeatureLevel.TRANSACTIONS.number(), level.number()));
     }
     // Not INVALID_TXN_STATE, which is fatal to a producer: it can abort and write other topics.
+    if (KeyConfigs.isVersioned(topic)) {
+      return invalid(
+          "topic "
+              + topic.name()
+              + " takes no transactions, because it is versioned; one batch is atomic");
+    }
     return topic.isSyncedLater()
         ? invalid(
             "topic "

@@ -1,5 +1,6 @@
 package io.floe.api.log;
 
+import io.floe.model.keys.VersionConflict;
 import io.floe.model.transaction.TransactionError;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +31,22 @@ public sealed interface AppendResult {
 
   /// The batch was not accepted; nothing of it is in the log.
   ///
+  /// @param conflict if the reason is [Reason#VERSION_CONFLICT]
   /// @param transactionError why the batch was not verified, if the reason is [Reason#NOT_VERIFIED]
-  record Refused(Reason reason, String message, @Nullable TransactionError transactionError)
+  record Refused(
+      Reason reason,
+      String message,
+      @Nullable TransactionError transactionError,
+      @Nullable VersionConflict conflict)
       implements AppendResult {
+    public Refused(Reason reason, String message, @Nullable TransactionError transactionError) {
+      this(reason, message, transactionError, null);
+    }
+
+    public Refused(VersionConflict conflict) {
+      this(Reason.VERSION_CONFLICT, conflict.message(), null, conflict);
+    }
+
     public Refused(Reason reason, String message) {
       this(reason, message, null);
     }
@@ -64,6 +78,9 @@ public sealed interface AppendResult {
     /// one.
     NOT_VERIFIED,
     /// The topic is a copy of another cluster's, and has not been promoted.
-    MIRRORED
+    MIRRORED,
+
+    /// A record does not follow its key's last version. A relay passes on only the message.
+    VERSION_CONFLICT
   }
 }

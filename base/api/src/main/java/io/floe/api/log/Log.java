@@ -5,6 +5,9 @@ import io.floe.api.limits.LimitRefusals;
 import io.floe.model.ClusterClock;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.keys.KeyPage;
+import io.floe.model.keys.KeyQuery;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,19 @@ public interface Log extends MetadataView {
 
   /// The state of a schedule partition; null unless this node leads it.
   default @Nullable ScheduleStatus schedule(Caller caller, PartitionId id) {
+    return null;
+  }
+
+  /// Reads a key's committed records, as they were at some moment during the call. Only the
+  /// partition's leader answers. Fails with [KeyReadException], or with `AccessDeniedException`
+  /// without READ. Callbacks must not block.
+  default CompletionStage<KeyPage> readKey(Caller caller, PartitionId id, KeyQuery query) {
+    return CompletableFuture.failedStage(
+        new KeyReadException(KeyReadException.Kind.INVALID, "this log has no key indexes"));
+  }
+
+  /// The state of this node's key index of a partition; null if it has none.
+  default @Nullable KeyIndexStatus keyIndex(Caller caller, PartitionId id) {
     return null;
   }
 

@@ -164,6 +164,13 @@ public enum Metric {
       Type.GAUGE, "Offsets that the scan for pending records has yet to pass.", "topic"),
   SCHEDULE_DELIVERED_RECORDS_TOTAL(Type.COUNTER, "Scheduled records that were delivered.", "topic"),
 
+  KEY_INDEX_LAG_RECORDS(
+      Type.GAUGE, "Committed offsets that this node's key indexes have yet to reach.", "topic"),
+  KEY_INDEX_BYTES(Type.GAUGE, "Size of this node's key indexes on disk.", "topic"),
+  KEY_INDEX_RUNS(Type.GAUGE, "Files of this node's key indexes.", "topic"),
+  VERSION_CONFLICTS_TOTAL(
+      Type.COUNTER, "Batches that were refused because a key was at another version.", "topic"),
+
   // Store
   STORE_QUEUE_DURATION_SECONDS(
       Type.HISTOGRAM,

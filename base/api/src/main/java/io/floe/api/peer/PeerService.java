@@ -61,7 +61,10 @@ public enum PeerService {
   RELAY(31, false),
 
   /// A node appends a batch of its own transaction on the leader of the partition.
-  OWN_APPENDS(32, false);
+  OWN_APPENDS(32, false),
+
+  /// A node with a cold key index searches and copies another node's.
+  KEY_INDEXES(33, false);
 
   private final int code;
   private final boolean isUrgent;

@@ -5,10 +5,14 @@ import io.floe.api.group.CommittedOffset;
 import io.floe.api.group.GroupError;
 import io.floe.api.group.GroupPartition;
 import io.floe.api.group.Membership;
+import io.floe.api.log.KeyReadException;
 import io.floe.api.share.AcquiredRecords;
 import io.floe.api.share.ShareError;
 import io.floe.model.NodeId;
 import io.floe.model.TopicId;
+import io.floe.model.keys.KeyLayout;
+import io.floe.model.keys.KeyPage;
+import io.floe.model.keys.VersionConflict;
 import io.floe.model.transaction.AbortedTransaction;
 import io.floe.model.transaction.ProducerIdentity;
 import io.floe.model.transaction.TransactionError;
@@ -145,6 +149,15 @@ public sealed interface Reply {
       return new NotRead(error, 0, 0, 0, message);
     }
   }
+
+  /// An append was refused for a key's version. Before [Wire#KEYS_SINCE] it is [Refusal#INVALID].
+  record Conflict(VersionConflict conflict) implements Reply {}
+
+  record KeysDescribed(KeyLayout layout) implements Reply {}
+
+  record KeyRead(KeyPage page) implements Reply {}
+
+  record KeyNotRead(KeyReadException.Kind kind, String message) implements Reply {}
 
   record Woken() implements Reply {}
 

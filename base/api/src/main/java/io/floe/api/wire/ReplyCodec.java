@@ -4,6 +4,7 @@ import io.floe.api.share.AcquiredRecords;
 import io.floe.model.Exhaustive;
 import io.floe.model.NodeId;
 import io.floe.model.TopicId;
+import io.floe.model.keys.KeyPage;
 import io.floe.model.transaction.AbortedTransaction;
 import io.floe.model.transaction.TransactionError;
 import java.nio.ByteBuffer;
@@ -42,6 +43,10 @@ public final class ReplyCodec {
   private static final int ACQUIRED = 0xc1;
   private static final int ACKNOWLEDGED = 0xc2;
   private static final int SHARE_REFUSED = 0xc3;
+  private static final int CONFLICT = 0xd0;
+  private static final int KEYS_DESCRIBED = 0xd1;
+  private static final int KEY_READ = 0xd2;
+  private static final int KEY_NOT_READ = 0xd3;
   private static final int FAILED = 0xff;
 
   private static final int TOPIC_BYTES_MIN = 16 + 2 + 4 + 4;
@@ -153,6 +158,20 @@ public final class ReplyCodec {
     } else if (reply instanceof Reply.ShareRefused refused) {
       return Frame.of(
           SHARE_REFUSED, correlation, body.text(refused.error().name()).text(refused.message()));
+    } else if (reply instanceof Reply.Conflict refused) {
+      return Frame.of(CONFLICT, correlation, KeyFields.conflict(body, refused.conflict()));
+    } else if (reply instanceof Reply.KeysDescribed described) {
+      return Frame.of(KEYS_DESCRIBED, correlation, KeyFields.layout(body, described.layout()));
+    } else if (reply instanceof Reply.KeyRead read) {
+      KeyPage page = read.page();
+      return Frame.of(
+          KEY_READ,
+          correlation,
+          body.int64(page.nextOffset()).flag(page.hasMore()),
+          page.batches());
+    } else if (reply instanceof Reply.KeyNotRead not) {
+      return Frame.of(
+          KEY_NOT_READ, correlation, body.choice(KeyFields.ERRORS, not.kind()).text(not.message()));
     } else if (reply instanceof Reply.Failed failed) {
       return Frame.of(FAILED, correlation, body.flag(failed.isFatal()).text(failed.message()));
     }
@@ -297,6 +316,13 @@ public final class ReplyCodec {
                   new AcquiredRecords(ShareFields.ranges(in), in.rest()));
           case ACKNOWLEDGED -> new Reply.Acknowledged(in.notNegative("lockMillis"));
           case SHARE_REFUSED -> ShareFields.refused(in.text(), in.text());
+          case CONFLICT -> new Reply.Conflict(KeyFields.conflict(in));
+          case KEYS_DESCRIBED -> new Reply.KeysDescribed(KeyFields.layout(in));
+          case KEY_READ ->
+              new Reply.KeyRead(
+                  new KeyPage(in.notNegativeLong("nextOffset"), in.flag(), in.rest()));
+          case KEY_NOT_READ ->
+              new Reply.KeyNotRead(in.choice(KeyFields.ERRORS, "error"), in.text());
           case FAILED -> new Reply.Failed(in.flag(), in.text());
           default -> throw new WireException("unknown reply type " + type);
         };

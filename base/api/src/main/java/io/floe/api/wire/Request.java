@@ -4,6 +4,7 @@ import io.floe.api.group.GroupHeartbeat;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
 import io.floe.model.PartitionId;
+import io.floe.model.keys.KeyQuery;
 import io.floe.model.share.Acknowledgement;
 import io.floe.model.transaction.Isolation;
 import io.floe.model.transaction.ProducerIdentity;
@@ -25,6 +26,11 @@ public sealed interface Request {
   /// Whether it needs [Wire#SHARE_GROUPS_SINCE].
   default boolean needsShareGroups() {
     return this instanceof ShareHeartbeat || this instanceof Share;
+  }
+
+  /// Whether it needs [Wire#KEYS_SINCE].
+  default boolean needsKeys() {
+    return this instanceof DescribeKeys || this instanceof ReadKey;
   }
 
   /// A request about a share session, which belongs to its connection. Each may also be answered by
@@ -203,6 +209,13 @@ public sealed interface Request {
 
   /// Releases the session's locks and ends its waits. Answered by [Reply.Pong].
   record ShareClose(int session) implements Share {}
+
+  /// Asks how the partition's topic keeps its keys. Answered by [Reply.KeysDescribed] or
+  /// [Reply.KeyNotRead].
+  record DescribeKeys(PartitionId partition) implements Request {}
+
+  /// Answered by [Reply.KeyRead] or [Reply.KeyNotRead].
+  record ReadKey(PartitionId partition, KeyQuery query) implements Request {}
 
   /// What [Locate] looks for.
   enum Position {

@@ -36,6 +36,8 @@ public final class RequestCodec {
   private static final int SHARE_AWAIT = 0x43;
   private static final int SHARE_ACKNOWLEDGE = 0x44;
   private static final int SHARE_CLOSE = 0x45;
+  private static final int DESCRIBE_KEYS = 0x50;
+  private static final int READ_KEY = 0x51;
 
   private static final Request.Position[] POSITIONS = Request.Position.values();
   private static final Isolation[] ISOLATIONS = {
@@ -138,6 +140,11 @@ public final class RequestCodec {
           ShareFields.acknowledgements(body, acknowledge.acknowledgements()));
     } else if (request instanceof Request.ShareClose close) {
       return Frame.of(SHARE_CLOSE, correlation, body.int32(close.session()));
+    } else if (request instanceof Request.DescribeKeys describe) {
+      return Frame.of(DESCRIBE_KEYS, correlation, body.partition(describe.partition()));
+    } else if (request instanceof Request.ReadKey read) {
+      return Frame.of(
+          READ_KEY, correlation, KeyFields.query(body.partition(read.partition()), read.query()));
     }
     throw Exhaustive.unhandled(Request.class, request);
   }
@@ -227,6 +234,8 @@ public final class RequestCodec {
               new Request.ShareAcknowledge(
                   in.int32(), in.partition(), ShareFields.acknowledgements(in));
           case SHARE_CLOSE -> new Request.ShareClose(in.int32());
+          case DESCRIBE_KEYS -> new Request.DescribeKeys(in.partition());
+          case READ_KEY -> new Request.ReadKey(in.partition(), KeyFields.query(in));
           default -> throw new WireException("unknown request type " + type);
         };
     in.end();

@@ -21,7 +21,7 @@ public final class Wire {
   /// Versions that this build speaks.
   public static final int VERSION_MIN = 2;
 
-  public static final int VERSION_MAX = 7;
+  public static final int VERSION_MAX = 8;
 
   /// The first version in which the reply to an append can carry the log append time.
   public static final int LOG_APPEND_TIME_SINCE = 3;
@@ -37,6 +37,9 @@ public final class Wire {
 
   /// The first version in which a member of a share group can return records.
   public static final int SHARE_RETURN_SINCE = 7;
+
+  /// The first version with reads by key and [Reply.Conflict].
+  public static final int KEYS_SINCE = 8;
 
   /// The most records of one share fetch, and the most ranges of one acknowledgement.
   public static final int SHARE_RECORDS_MAX = 10_000;

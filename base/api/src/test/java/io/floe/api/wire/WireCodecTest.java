@@ -12,11 +12,16 @@ import io.floe.api.group.GroupPartition;
 import io.floe.api.group.Membership;
 import io.floe.api.group.OffsetCommit;
 import io.floe.api.group.OffsetQuery;
+import io.floe.api.log.KeyReadException;
 import io.floe.api.share.AcquiredRecords;
 import io.floe.api.share.ShareError;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.keys.KeyLayout;
+import io.floe.model.keys.KeyPage;
+import io.floe.model.keys.KeyQuery;
+import io.floe.model.keys.VersionConflict;
 import io.floe.model.share.Acknowledgement;
 import io.floe.model.share.AcquiredRange;
 import io.floe.model.transaction.AbortedTransaction;
@@ -140,6 +145,18 @@ final class WireCodecTest {
           new Reply.Acknowledged(30_000),
           new Reply.ShareRefused(ShareError.NOT_LEADER, "no"));
 
+  private static final List<Request> KEY_REQUESTS =
+      List.of(
+          new Request.DescribeKeys(PARTITION),
+          new Request.ReadKey(PARTITION, KeyQuery.history(new byte[] {'a', 'b', 'c'}, 1, 2, 3)));
+
+  private static final List<Reply> KEY_REPLIES =
+      List.of(
+          new Reply.Conflict(new VersionConflict(1, 2, 3)),
+          new Reply.KeysDescribed(new KeyLayout(true, true, false, true, 4)),
+          new Reply.KeyRead(new KeyPage(7, true, ByteBuffer.wrap(new byte[] {4, 5}))),
+          new Reply.KeyNotRead(KeyReadException.Kind.DAMAGED, "no"));
+
   private static Reply acquired(long firstOffset, long lastOffset) {
     return new Reply.Acquired(
         30_000,
@@ -149,11 +166,11 @@ final class WireCodecTest {
   }
 
   private static List<Request> allRequests() {
-    return Stream.concat(REQUESTS.stream(), SHARE_REQUESTS.stream()).toList();
+    return Stream.of(REQUESTS, SHARE_REQUESTS, KEY_REQUESTS).flatMap(List::stream).toList();
   }
 
   private static List<Reply> allReplies() {
-    return Stream.concat(REPLIES.stream(), SHARE_REPLIES.stream()).toList();
+    return Stream.of(REPLIES, SHARE_REPLIES, KEY_REPLIES).flatMap(List::stream).toList();
   }
 
   private static byte[] bytes(Frame frame) {
@@ -250,6 +267,31 @@ final class WireCodecTest {
                 + "0405",
             "0000000fb000000005" + producer,
             "0000001cb100000005" + "0011494e56414c49445f54584e5f5354415445" + "00026e6f");
+  }
+
+  @Test
+  void hasTheBytesOfVersionEight() {
+    HexFormat hex = HexFormat.of();
+    String partition = "0102030405060708090a0b0c0d0e0f1000000003";
+    assertThat(KEY_REQUESTS)
+        .allMatch(Request::needsKeys)
+        .map(request -> hex.formatHex(bytes(RequestCodec.encode(8, request))))
+        .containsExactly(
+            "000000195000000008" + partition,
+            "0000003e5100000008"
+                + partition
+                + "ba7816bf8f01cfea414140de5dae2223"
+                + "01"
+                + "0000000000000001"
+                + "0000000000000002"
+                + "00000003");
+    assertThat(KEY_REPLIES)
+        .map(reply -> hex.formatHex(bytes(ReplyCodec.encode(8, reply))))
+        .containsExactly(
+            "00000019d000000008" + "00000001" + "0000000000000002" + "0000000000000003",
+            "0000000dd100000008" + "01010001" + "00000004",
+            "00000010d200000008" + "0000000000000007" + "01" + "0405",
+            "0000000ad300000008" + "03" + "00026e6f");
   }
 
   @Test
@@ -361,7 +403,9 @@ final class WireCodecTest {
     for (Reply reply : allReplies()) {
       byte[] frame = bytes(ReplyCodec.encode(1, reply));
       int end =
-          reply instanceof Reply.Batches || reply instanceof Reply.Acquired
+          reply instanceof Reply.Batches
+                  || reply instanceof Reply.Acquired
+                  || reply instanceof Reply.KeyRead
               ? frame.length - 2
               : frame.length;
       for (int length = Wire.LENGTH_BYTES; length < end; length++) {

@@ -135,7 +135,8 @@ public final class BrokerSettingRules {
       return name + "=true cannot be a default: set it for each topic";
     }
     if ((List.of(TableConfigs.TABLE, TableConfigs.CATALOG).contains(synonym.config())
-            || ScheduleConfigs.contains(topicName))
+            || ScheduleConfigs.contains(topicName)
+            || KeyConfigs.contains(topicName))
         && !rules.normalized(topicName, converted).equals(synonym.config().defaultValue())) {
       // Each table or schedule needs its own check of rights, and of where it writes.
       return name + " cannot have a default: set it for each topic";

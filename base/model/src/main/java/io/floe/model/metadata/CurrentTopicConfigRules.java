@@ -36,7 +36,12 @@ final class CurrentTopicConfigRules extends TopicConfigRules {
 
   private CurrentTopicConfigRules(FeatureLevel level) {
     super(
-        Stream.of(TopicConfigs.ALL, IgnoredTopicConfigs.ALL, TableConfigs.ALL, ScheduleConfigs.ALL)
+        Stream.of(
+                TopicConfigs.ALL,
+                IgnoredTopicConfigs.ALL,
+                TableConfigs.ALL,
+                ScheduleConfigs.ALL,
+                KeyConfigs.ALL)
             .flatMap(List::stream)
             .filter(config -> level.isAtLeast(config.level()))
             .toList());
@@ -60,6 +65,9 @@ final class CurrentTopicConfigRules extends TopicConfigRules {
     }
     if (problem == null) {
       problem = ScheduleConfigRules.combinationProblem(topic);
+    }
+    if (problem == null) {
+      problem = KeyConfigRules.combinationProblem(topic);
     }
     long minLag = topic.number(TopicConfigs.MIN_COMPACTION_LAG_MS);
     long maxLag = topic.number(TopicConfigs.MAX_COMPACTION_LAG_MS);

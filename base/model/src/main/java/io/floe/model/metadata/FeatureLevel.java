@@ -84,7 +84,8 @@ public enum FeatureLevel {
   RELEASE_0_5(
       12,
       "Topics accept floe.transit=store, and replicate through the object store.",
-      "Topics can schedule records (floe.schedule.target), and dead letters can be replayed.");
+      "Topics can schedule records (floe.schedule.target), and dead letters can be replayed.",
+      "Topics can be read by key and can check versions (floe.keys).");
 
   /// The highest level that this release supports.
   public static final FeatureLevel HIGHEST = RELEASE_0_5;

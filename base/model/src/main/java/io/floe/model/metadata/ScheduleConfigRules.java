@@ -8,22 +8,19 @@ import org.jspecify.annotations.Nullable;
 /// How the settings of [ScheduleConfigs] must suit a topic and its target. The metadata state
 /// machine applies these rules, so a change needs a new feature level.
 public final class ScheduleConfigRules {
-  /// A setting that a schedule topic must have. It gets it as its own, so that no default changes
-  /// it.
-  private record Pinned(TopicConfig config, String value, String reason) {}
 
-  private static final List<Pinned> PINNED =
+  private static final List<PinnedConfig> PINNED =
       List.of(
-          new Pinned(
+          new PinnedConfig(
               TopicConfigs.MESSAGE_TIMESTAMP_TYPE,
               TopicConfigs.LOG_APPEND_TIME,
               "a delay counts from the append"),
-          new Pinned(
+          new PinnedConfig(
               TopicConfigs.CLEANUP_POLICY,
               "delete",
               "compaction could remove a pending record; use floe.schedule.replace=key"),
-          new Pinned(TopicConfigs.FLOE_DURABILITY, "synced", "deliveries are transactions"),
-          new Pinned(
+          new PinnedConfig(TopicConfigs.FLOE_DURABILITY, "synced", "deliveries are transactions"),
+          new PinnedConfig(
               TopicConfigs.DEAD_LETTER_ENABLE,
               "false",
               "dead letters would reach its target without a right to it"));
@@ -38,7 +35,7 @@ public final class ScheduleConfigRules {
   /// Adds the settings that a new topic needs if it is a schedule topic.
   public static void pin(Map<String, String> configs) {
     if (!configs.getOrDefault(ScheduleConfigs.TARGET.name(), "").isEmpty()) {
-      PINNED.forEach(pinned -> configs.putIfAbsent(pinned.config.name(), pinned.value));
+      PinnedConfig.addAll(PINNED, configs);
     }
   }
 
@@ -54,11 +51,9 @@ public final class ScheduleConfigRules {
           .orElse(null);
     }
     String name = "schedule topic " + topic.name();
-    for (Pinned pinned : PINNED) {
-      if (!pinned.value.equals(topic.configs().get(pinned.config.name()))) {
-        return "%s must have %s=%s, because %s"
-            .formatted(name, pinned.config.name(), pinned.value, pinned.reason);
-      }
+    String unpinned = PinnedConfig.problem(PINNED, "schedule", topic);
+    if (unpinned != null) {
+      return unpinned;
     }
     for (TopicConfig config :
         List.of(TableConfigs.TABLE, TableConfigs.SCHEMA_VALIDATION, TableConfigs.SCHEMA_SUBJECTS)) {
@@ -102,7 +97,9 @@ public final class ScheduleConfigRules {
                     ? "is a schedule topic itself"
                     : target.isSyncedLater()
                         ? "has floe.durability=written, and so takes no transactions"
-                        : null;
+                        : KeyConfigs.isVersioned(target)
+                            ? "is versioned, and so takes no transactions"
+                            : null;
     return fault == null ? null : "the target " + name + " " + fault;
   }
 

@@ -3,6 +3,8 @@ package io.floe.security.guard;
 import io.floe.api.Caller;
 import io.floe.api.limits.LimitRefusals;
 import io.floe.api.log.AppendTarget;
+import io.floe.api.log.KeyIndexStatus;
+import io.floe.api.log.KeyReadException;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
@@ -14,6 +16,8 @@ import io.floe.model.ClusterClock;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.keys.KeyPage;
+import io.floe.model.keys.KeyQuery;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.PartitionRecord;
@@ -22,6 +26,7 @@ import io.floe.model.metadata.TopicRecord;
 import io.floe.model.security.AclOperation;
 import io.floe.model.security.Resource;
 import io.floe.model.security.ResourceType;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -69,11 +74,27 @@ public final class GuardedLog implements Log {
 
   @Override
   public @Nullable ScheduleStatus schedule(Caller caller, PartitionId id) {
+    return may(caller, AclOperation.DESCRIBE, id) ? log.schedule(caller, id) : null;
+  }
+
+  @Override
+  public @Nullable KeyIndexStatus keyIndex(Caller caller, PartitionId id) {
+    return may(caller, AclOperation.DESCRIBE, id) ? log.keyIndex(caller, id) : null;
+  }
+
+  @Override
+  public CompletionStage<KeyPage> readKey(Caller caller, PartitionId id, KeyQuery query) {
+    if (log.metadata().topic(id.topic()) == null) {
+      return CompletableFuture.failedStage(KeyReadException.notLeader());
+    }
+    return Guard.check(
+            may(caller, AclOperation.READ, id), caller, AclOperation.READ, ResourceType.TOPIC)
+        .then(() -> log.readKey(caller, id, query));
+  }
+
+  private boolean may(Caller caller, AclOperation operation, PartitionId id) {
     TopicRecord topic = log.metadata().topic(id.topic());
-    return topic != null
-            && access.authorize(caller, AclOperation.DESCRIBE, Resource.topic(topic.name()))
-        ? log.schedule(caller, id)
-        : null;
+    return topic != null && access.authorize(caller, operation, Resource.topic(topic.name()));
   }
 
   private @Nullable PartitionLog guarded(Caller caller, PartitionId id, PartitionLog partition) {

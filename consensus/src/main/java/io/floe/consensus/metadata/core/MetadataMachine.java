@@ -39,6 +39,7 @@ import io.floe.consensus.metadata.core.MetadataCommand.TrimPartitions;
 import io.floe.consensus.metadata.core.MetadataCommand.UnregisterNode;
 import io.floe.model.NodeId;
 import io.floe.model.StoreIncarnation;
+import io.floe.model.metadata.KeyConfigRules;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeLoad;
@@ -357,6 +358,7 @@ public final class MetadataMachine {
       configs.put(config.getKey(), rules.normalized(config.getKey(), config.getValue()));
     }
     ScheduleConfigRules.pin(configs);
+    KeyConfigRules.pin(configs);
     TopicRecord topic =
         new TopicRecord(
                 command.id(),
@@ -369,6 +371,9 @@ public final class MetadataMachine {
     String combination = rules.combinationProblem(topic);
     if (combination == null) {
       combination = TableConfigRules.sizeProblem(topic, command.partitions());
+    }
+    if (combination == null) {
+      combination = KeyConfigRules.sizeProblem(topic, command.partitions());
     }
     if (combination != null) {
       return refused(INVALID_CONFIG, combination);
@@ -434,6 +439,9 @@ public final class MetadataMachine {
     }
     String ofTable = TableConfigRules.growthProblem(state.tables(), topic, command.partitions());
     String ofFeature = ofTable != null ? ofTable : ScheduleConfigRules.growthProblem(topic);
+    if (ofFeature == null) {
+      ofFeature = KeyConfigRules.growthProblem(topic);
+    }
     if (ofFeature != null) {
       return refused(INVALID_PARTITIONS, ofFeature);
     }
@@ -525,6 +533,9 @@ public final class MetadataMachine {
       }
     }
     String combination = ScheduleConfigRules.changeProblem(state, topic, altered);
+    if (combination == null) {
+      combination = KeyConfigRules.changeProblem(topic, altered);
+    }
     if (combination == null) {
       combination = rules.combinationProblem(altered);
     }

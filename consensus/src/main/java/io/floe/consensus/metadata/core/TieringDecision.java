@@ -2,6 +2,7 @@ package io.floe.consensus.metadata.core;
 
 import io.floe.model.ObjectKey;
 import io.floe.model.PartitionId;
+import io.floe.model.metadata.KeyConfigs;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
@@ -284,6 +285,12 @@ final class TieringDecision {
             "schedule topic "
                 + topic.name()
                 + " has evicted segments, whose records may be pending, so it must stay tiered");
+      }
+      if (first > 0 && KeyConfigs.isVersioned(topic)) {
+        return invalid(
+            "versioned topic "
+                + topic.name()
+                + " has evicted segments, which its keys need, so it must stay tiered");
       }
       if (first > 0 && topic.isCompacted()) {
         return invalid(

@@ -14,6 +14,9 @@ public enum AppendRefusal {
   UNKNOWN_PARTITION,
   /// Too much is in flight, or waits for a roll: try again.
   OVERLOADED,
+  /// The key index is behind the writer, or a conflicting version is not committed yet: try again.
+  VERSION_UNSETTLED,
+
   /// The disk is full.
   NO_SPACE,
   /// The store failed.

@@ -5,6 +5,7 @@ import io.floe.consensus.isolation.OutcomeList;
 import io.floe.model.SegmentId;
 import io.floe.model.batch.BatchInfo;
 import io.floe.model.batch.BatchKind;
+import io.floe.model.keys.VersionConflict;
 import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.transaction.ActiveProducer;
@@ -39,6 +40,7 @@ public final class WriterCore {
   private final ProducerState producers;
   private final FirstBatchGate firstBatchGate;
   private final TransactionGate gate;
+  private final VersionGate versions;
   private final WriterSettings settings;
   private final WriterTrace trace;
   private final PendingAppends inflight;
@@ -90,7 +92,14 @@ public final class WriterCore {
     FirstBatchGate firstBatchGate = new FirstBatchGate();
     TransactionGate gate =
         new TransactionGate(segment.id(), producers, firstBatchGate, settings, rules);
-    this(segment, producers, firstBatchGate, gate, settings, trace);
+    this(
+        segment,
+        producers,
+        firstBatchGate,
+        gate,
+        new VersionGate(segment.baseOffset()),
+        settings,
+        trace);
   }
 
   private WriterCore(
@@ -98,6 +107,7 @@ public final class WriterCore {
       ProducerState producers,
       FirstBatchGate firstBatchGate,
       TransactionGate gate,
+      VersionGate versions,
       WriterSettings settings,
       WriterTrace trace) {
     if (producers.endOffset() != segment.baseOffset()) {
@@ -115,6 +125,7 @@ public final class WriterCore {
     this.producers = producers;
     this.firstBatchGate = firstBatchGate;
     this.gate = gate;
+    this.versions = versions;
     this.settings = settings;
     this.trace = trace;
     rollGraceNanos = settings.rollGraceNanos();
@@ -135,7 +146,7 @@ public final class WriterCore {
         nextSegment.baseOffset() == endOffset && nextSegment.writer().equals(segment.writer()),
         "I8 ChainContiguous",
         "successor does not go on");
-    return new WriterCore(nextSegment, producers, firstBatchGate, gate, settings, trace);
+    return new WriterCore(nextSegment, producers, firstBatchGate, gate, versions, settings, trace);
   }
 
   /// Makes this segment's roll wait ten times as long for the last follower, which may be
@@ -227,6 +238,8 @@ public final class WriterCore {
       case WriterEvent.Append e -> append(e, e.token(), e.batch(), e.connection(), effects);
       case WriterEvent.AppendTransactional e ->
           append(e, e.token(), e.batch(), e.connection(), effects);
+      case WriterEvent.AppendVersioned e ->
+          append(e, e.token(), e.batch(), e.connection(), effects);
       case WriterEvent.AppendMarker e -> append(e, e.token(), e.batch(), 0, effects);
       case WriterEvent.AppendWithoutSpace e -> append(e, e.token(), e.batch(), 0, effects);
       case WriterEvent.OfTransactions e -> transactionEvent(e, effects);
@@ -299,11 +312,31 @@ public final class WriterCore {
     } else if (checkTransaction(event, token, batch, effects) == TransactionGate.Verdict.ASSIGN) {
       AppendRefusal refusal =
           isUnknownProducer(batch) ? firstBatchGate.admit(batch, connection) : null;
-      if (refusal == null) {
-        assign(token, batch, effects);
-      } else {
+      if (refusal != null) {
         effects.refused(token, refusal);
+      } else if (event instanceof WriterEvent.AppendVersioned versioned) {
+        checkVersions(token, batch, versioned.claim(), effects);
+      } else {
+        assign(token, batch, null, effects);
       }
+    }
+  }
+
+  /// Runs last, because a repeated or overtaking batch would look like a conflict.
+  private void checkVersions(
+      long token, BatchInfo batch, VersionClaim claim, WriterEffects effects) {
+    if (versions.isStale(claim)) {
+      refuseAndRemember(token, batch, AppendRefusal.VERSION_UNSETTLED, effects);
+      return;
+    }
+    VersionConflict conflict = versions.conflict(claim);
+    if (conflict == null) {
+      assign(token, batch, claim, effects);
+    } else if (versions.isCommitted(claim, highWatermark)) {
+      firstBatchGate.refusedIfNew(batch, producers);
+      effects.versionConflict(token, conflict);
+    } else {
+      refuseAndRemember(token, batch, AppendRefusal.VERSION_UNSETTLED, effects);
     }
   }
 
@@ -320,7 +353,7 @@ public final class WriterCore {
       return;
     }
     switch (gate.judge(marker, effects)) {
-      case ASSIGN -> assign(marker.token(), marker.batch(), effects);
+      case ASSIGN -> assign(marker.token(), marker.batch(), null, effects);
       case SKIP -> duplicate(marker.token(), WriterEffects.FORGOTTEN_OFFSET, endOffset, effects);
       case HANDLED -> {}
     }
@@ -343,13 +376,15 @@ public final class WriterCore {
     return batch.isIdempotent() && !producers.knows(batch.producerId());
   }
 
-  private void assign(long token, BatchInfo batch, WriterEffects effects) {
+  private void assign(
+      long token, BatchInfo batch, @Nullable VersionClaim claim, WriterEffects effects) {
     long baseOffset = endOffset;
     if (batch.kind() == BatchKind.TRANSACTIONAL) {
       gate.assigned(batch, baseOffset);
     }
     producers.replay(batch, baseOffset);
     endOffset = producers.endOffset();
+    versions.assigned(claim, endOffset);
     if (inflight.isEmpty()) {
       progressNanos = nowNanos;
     }

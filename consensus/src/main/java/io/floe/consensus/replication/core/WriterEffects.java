@@ -1,6 +1,7 @@
 package io.floe.consensus.replication.core;
 
 import io.floe.consensus.BrokenInvariant;
+import io.floe.model.keys.VersionConflict;
 
 /// What a writer wants done. The calls of one step are the effects in their order: the shell
 /// carries each out, or queues them, in that order. None may call the writer again.
@@ -27,6 +28,12 @@ public interface WriterEffects {
 
   /// Answer: the batch may be in the log or not.
   void unknown(long token);
+
+  /// Refuses a batch for a version that is committed. The host confirms the leadership before it
+  /// tells the client.
+  default void versionConflict(long token, VersionConflict conflict) {
+    throw new BrokenInvariant("K1 OneChain", "the writer's shell does not check versions");
+  }
 
   /// Propose `SealAndOpen` of the segment at `endOffset`, with the store's digest there and
   /// [WriterCore#finalReplicas()].

@@ -26,6 +26,10 @@ public sealed interface WriterEvent {
       long token, BatchInfo batch, long connection, String transactionalId, boolean addsPartition)
       implements WriterEvent {}
 
+  /// As [Append], for a batch of a versioned topic.
+  record AppendVersioned(long token, BatchInfo batch, long connection, VersionClaim claim)
+      implements WriterEvent {}
+
   /// A marker to append, for which the store has room.
   ///
   /// @param number of the transaction that it ends

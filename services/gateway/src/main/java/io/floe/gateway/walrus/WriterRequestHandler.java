@@ -213,7 +213,12 @@ public final class WriterRequestHandler implements AutoCloseable {
       case NOT_WRITER, UNKNOWN_PARTITION -> new WriterReply.NotNow(notLeader(topic));
       case OVERLOADED, STORE_FAILED -> new WriterReply.NotNow(refused.message());
       case NO_SPACE -> new WriterReply.Failed("batch write failed, rolled back");
-      case OUT_OF_ORDER_SEQUENCE, PRODUCER_FENCED, NOT_AUTHORIZED, NOT_VERIFIED, MIRRORED ->
+      case OUT_OF_ORDER_SEQUENCE,
+          PRODUCER_FENCED,
+          NOT_AUTHORIZED,
+          NOT_VERIFIED,
+          MIRRORED,
+          VERSION_CONFLICT ->
           new WriterReply.Failed(refused.message());
     };
   }

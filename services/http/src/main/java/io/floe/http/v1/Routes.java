@@ -8,6 +8,7 @@ import io.floe.http.v1.admin.AdminRoutes;
 import io.floe.http.v1.admin.MirrorRoutes;
 import io.floe.http.v1.admin.TableRoutes;
 import io.floe.http.v1.groups.GroupRoutes;
+import io.floe.http.v1.records.KeyRoutes;
 import io.floe.http.v1.records.RecordRoutes;
 import io.floe.http.v1.records.ScheduleRoutes;
 import io.floe.http.v1.security.SecurityRoutes;
@@ -39,6 +40,7 @@ public final class Routes {
     routes.addAll(Route.allOnKafka(TableRoutes.all()));
     routes.addAll(RecordRoutes.all());
     routes.addAll(Route.allOnKafka(ScheduleRoutes.all()));
+    routes.addAll(Route.allOnKafka(KeyRoutes.all()));
     routes.addAll(Route.allOnKafka(GroupRoutes.all()));
     routes.addAll(Route.allOnKafka(TransactionRoutes.all()));
     routes.addAll(Route.allOnKafka(SubjectOverview.routes()));

@@ -936,6 +936,51 @@ paths:
               schema: {$ref: "#/components/schemas/Partition"}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/topics/{topic}/keys:
+    get:
+      tags: [Records]
+      operationId: readKey
+      summary: Read a key's latest record or its history
+      description: >-
+        The topic needs `floe.keys`. The response has every committed record that was acknowledged
+        before the request. A key without records gives no items. If an indexed topic has the key in
+        several partitions, the latest timestamp decides, and a history lists one partition after
+        another. Records are returned uncompressed.
+      parameters:
+        - $ref: "#/components/parameters/topic"
+        - {name: key, in: query, required: true, description: The whole key., schema: {type: string}}
+        - {name: keyEncoding, in: query, description: How the key is written., schema: {type: string, enum: [text, base64], default: text}}
+        - {name: partition, in: query, description: Only this partition., schema: {type: integer, minimum: 0}}
+        - {name: history, in: query, description: "All records, oldest first. A compacted topic offers only the latest.", schema: {type: boolean, default: false}}
+        - {name: from, in: query, description: The first offset of a history in one partition., schema: {type: integer, format: int64, minimum: 0}}
+        - {name: fromVersion, in: query, description: The first version of a history., schema: {type: integer, format: int64, minimum: 0}}
+        - {name: cursor, in: query, description: The `cursor` of the previous response., schema: {type: string}}
+        - $ref: "#/components/parameters/limit"
+        - {name: truncateBytes, in: query, description: "The most bytes to return of each key, value and header.", schema: {type: integer, minimum: 0}}
+        - $ref: "#/components/parameters/recordsDecode"
+      responses:
+        "200":
+          description: The key's records.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/KeyRecords"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/topics/{topic}/key-index:
+    get:
+      tags: [Records]
+      operationId: getKeyIndex
+      summary: Show the key index of each partition's leader
+      parameters:
+        - $ref: "#/components/parameters/topic"
+      responses:
+        "200":
+          description: The indexes.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/KeyIndex"}
+        default: {$ref: "#/components/responses/Problem"}
+
   /v1/topics/{topic}/records:
     get:
       tags: [Records]
@@ -2868,7 +2913,7 @@ components:
     Topic:
       type: object
       required:
-        [name, id, internal, compacted, sparse, tiered, scheduled, partitions, replicationFactor, replicas,
+        [name, id, internal, compacted, sparse, tiered, scheduled, keys, partitions, replicationFactor, replicas,
          configs, authorizedOperations]
       properties:
         name: {type: string}
@@ -2877,6 +2922,7 @@ components:
         compacted: {type: boolean, description: Compaction applies to it.}
         tiered: {type: boolean, description: Its segments may be in the object store.}
         scheduled: {type: boolean, description: It is a schedule topic.}
+        keys: {type: string, enum: ["off", indexed, versioned], description: Its `floe.keys`.}
         sparse:
           type: boolean
           description: >-
@@ -3425,6 +3471,34 @@ components:
         next: {type: string, nullable: true}
         total: {type: integer}
 
+    KeyRecords:
+      type: object
+      required: [items, cursor]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Record"}}
+        cursor: {type: string, nullable: true, description: Continues the history; null at its end.}
+
+    KeyIndex:
+      type: object
+      required: [partitions]
+      properties:
+        partitions:
+          type: array
+          items:
+            type: object
+            required: [partition, state, lagOffsets, runs, diskBytes, conflicts, problem]
+            properties:
+              partition: {type: integer}
+              state:
+                type: string
+                enum: [ready, behind, copying, unknown]
+                description: With `copying`, another node answers for older offsets. With `unknown`, the numbers are 0.
+              lagOffsets: {type: integer, format: int64}
+              runs: {type: integer, description: The files of the index.}
+              diskBytes: {type: integer, format: int64}
+              conflicts: {type: integer, format: int64, description: Batches that this node has refused for their versions.}
+              problem: {type: string, nullable: true}
+
     Record:
       description: >-
         A key or value is text if it is valid UTF-8, and base64 otherwise. If it is null, so are its
@@ -3439,6 +3513,7 @@ components:
         timestamp: {type: integer, format: int64, nullable: true}
         timestampType: {type: string, enum: [create-time, log-append-time]}
         compression: {type: string, enum: [none, gzip, snappy, lz4, zstd]}
+        version: {type: integer, format: int64, description: Only in a read by key of a versioned topic.}
         key: {type: string, nullable: true}
         keyEncoding: {type: string, nullable: true, enum: [text, base64, null]}
         keySizeBytes: {type: integer, nullable: true}

@@ -1,6 +1,7 @@
 package io.floe.mirror.core;
 
 import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.KeyConfigs;
 import io.floe.model.metadata.MirrorSettings;
 import io.floe.model.metadata.ScheduleConfigs;
 import io.floe.model.metadata.TableConfigs;
@@ -24,11 +25,11 @@ import org.pcollections.TreePMap;
 /// The source's defaults are copied too: a topic that inherits unlimited retention there must not
 /// inherit seven days here.
 ///
-/// @param schedule the settings of a schedule topic, which are copied only when it is created
+/// @param atCreation the settings for schedules and keys, which are copied only to a new topic
 /// @param notCopied each with the reason
 public record SettingsPlan(
     PSortedMap<String, String> configs,
-    PSortedMap<String, String> schedule,
+    PSortedMap<String, String> atCreation,
     List<String> notCopied) {
 
   /// A setting's value at the source.
@@ -40,15 +41,15 @@ public record SettingsPlan(
       SortedMap<String, Setting> source, FeatureLevel level, MirrorRules mirrorRules) {
     TopicConfigRules rules = TopicConfigRules.at(level);
     SortedMap<String, String> configs = new TreeMap<>();
-    SortedMap<String, String> schedule = new TreeMap<>();
+    SortedMap<String, String> atCreation = new TreeMap<>();
     List<String> notCopied = new ArrayList<>();
     source.forEach(
         (name, setting) -> {
           String text = name + "=" + setting.value();
-          if (ScheduleConfigs.contains(name) && setting.isOwn()) {
+          if ((ScheduleConfigs.contains(name) || KeyConfigs.contains(name)) && setting.isOwn()) {
             String problem = rules.problem(name, setting.value());
             if (problem == null) {
-              schedule.put(name, setting.value());
+              atCreation.put(name, setting.value());
             } else {
               notCopied.add(problem);
             }
@@ -78,13 +79,13 @@ public record SettingsPlan(
       configs.put(TopicConfigs.RETENTION_MS.name(), "-1");
       configs.put(TopicConfigs.RETENTION_BYTES.name(), "-1");
     }
-    return new SettingsPlan(TreePMap.from(configs), TreePMap.from(schedule), notCopied);
+    return new SettingsPlan(TreePMap.from(configs), TreePMap.from(atCreation), notCopied);
   }
 
   /// This plan, for a mirror that copies these topics. Without its target, a schedule topic becomes
   /// an ordinary one: it must not deliver to another topic of that name.
   public SettingsPlan withTargets(Predicate<String> isMirrored) {
-    String target = ScheduleConfigs.TARGET.valueIn(schedule);
+    String target = ScheduleConfigs.TARGET.valueIn(atCreation);
     if (target.isEmpty() || isMirrored.test(target)) {
       return this;
     }

@@ -218,7 +218,7 @@ public final class TopicCopier {
                           mirror.version(),
                           topic,
                           replicationFactor,
-                          plan.configs().plusAll(plan.schedule()),
+                          plan.configs().plusAll(plan.atCreation()),
                           offsets(own)));
           if (refusal != null) {
             notCopied.add("topic " + name + ": " + refusal);

@@ -244,9 +244,9 @@ final class PlansTest {
   @Test
   void aScheduleTopicStaysOneOnlyIfItsTargetIsMirrored() {
     SettingsPlan plan = plan(Map.of("floe.schedule.target", new Setting("jobs", true)));
-    assertThat(plan.withTargets("jobs"::equals).schedule())
+    assertThat(plan.withTargets("jobs"::equals).atCreation())
         .containsEntry("floe.schedule.target", "jobs");
-    assertThat(plan.withTargets("other"::equals).schedule()).isEmpty();
+    assertThat(plan.withTargets("other"::equals).atCreation()).isEmpty();
     assertThat(plan.withTargets("other"::equals).notCopied())
         .singleElement()
         .asString()

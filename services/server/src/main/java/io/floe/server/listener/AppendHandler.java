@@ -89,6 +89,9 @@ final class AppendHandler {
           when refused.transactionError() != null && version >= Wire.TRANSACTIONS_SINCE ->
           new Reply.TransactionRefused(
               Objects.requireNonNull(refused.transactionError()), refused.message());
+      case AppendResult.Refused refused
+          when refused.conflict() != null && version >= Wire.KEYS_SINCE ->
+          new Reply.Conflict(Objects.requireNonNull(refused.conflict()));
       case AppendResult.Refused refused -> {
         Reply.Refusal reason =
             switch (refused.reason()) {
@@ -99,7 +102,7 @@ final class AppendHandler {
               case OVERLOADED -> Reply.Refusal.OVERLOADED;
               case NO_SPACE -> Reply.Refusal.NO_SPACE;
               case STORE_FAILED -> Reply.Refusal.STORE_FAILED;
-              case NOT_VERIFIED, MIRRORED -> Reply.Refusal.INVALID;
+              case NOT_VERIFIED, MIRRORED, VERSION_CONFLICT -> Reply.Refusal.INVALID;
               case NOT_AUTHORIZED -> null;
             };
         yield reason == null

@@ -42,6 +42,8 @@ final class RequestLabels {
       case Request.ShareAwait _ -> "ShareAwait";
       case Request.ShareAcknowledge _ -> "ShareAcknowledge";
       case Request.ShareClose _ -> "ShareClose";
+      case Request.DescribeKeys _ -> "DescribeKeys";
+      case Request.ReadKey _ -> "ReadKey";
     };
   }
 
@@ -62,6 +64,8 @@ final class RequestLabels {
       case Reply.ShareRefused refused -> refused.error().name();
       case Reply.Denied denied -> denial(denied.reason());
       case Reply.Failed _ -> "FAILED";
+      case Reply.Conflict _ -> "VERSION_CONFLICT";
+      case Reply.KeyNotRead not -> not.kind().name();
       default -> RequestMetrics.NO_ERROR;
     };
   }

@@ -75,6 +75,7 @@ final class ServerConnection {
   private final FrameReader in;
   private final FrameWriter out;
   private final ReadHandler reads;
+  private final KeyHandler keys;
   private final Awaits awaits;
   private final CoordinatorHandler coordinators;
   private final ShareSessions shares;
@@ -131,11 +132,13 @@ final class ServerConnection {
     this.in = new FrameReader(this::receive, settings.frameBytesMax(), this::admit);
     this.out = new FrameWriter(channel);
     this.requests = new Semaphore(settings.requestsMax());
+    FetchThrottle throttle = new FetchThrottle(caller, quotas, node.jobs(), jobs::add);
+    this.keys = new KeyHandler(caller, access, throttle, log, jobs::add);
     this.reads =
         new ReadHandler(
             caller,
             access,
-            new FetchThrottle(caller, quotas, node.jobs(), jobs::add),
+            throttle,
             log,
             settings.fetchBytesMax(),
             channel,
@@ -286,6 +289,8 @@ final class ServerConnection {
       requireVersion(Wire.TRANSACTIONS_SINCE, api);
     } else if (received.request().needsShareGroups()) {
       requireVersion(Wire.SHARE_GROUPS_SINCE, api);
+    } else if (received.request().needsKeys()) {
+      requireVersion(Wire.KEYS_SINCE, api);
     }
     Reply denial = access.check(received.request());
     if (denial != null) {
@@ -335,6 +340,12 @@ final class ServerConnection {
       case Request.Locate locate -> locate(correlation, startNanos, locate);
       case Request.Fetch fetch -> jobs.add(() -> reads.fetch(correlation, startNanos, fetch));
       case Request.Await await -> await(correlation, await);
+      case Request.DescribeKeys describe ->
+          reply(correlation, api, startNanos, keys.describe(describe));
+      case Request.ReadKey read -> {
+        Consumer<Reply> answer = replier(correlation, api);
+        jobs.add(() -> keys.read(read, answer));
+      }
       case Request.Commit commit -> coordinators.commit(commit, replier(correlation, api));
       case Request.Committed query -> coordinators.committed(query, replier(correlation, api));
       case Request.Heartbeat beat -> coordinators.heartbeat(beat, replier(correlation, api));

@@ -75,8 +75,9 @@ final class NativeAccessTest {
       case Request.InitTransactions _, Request.EndTransaction _ -> Map.of(COPIER, WRITE);
       case Request.CommitInTransaction _ -> Map.of(ORDERS, READ, BILLING, READ, COPIER, WRITE);
       case Request.Produce _, Request.ProducerId _ -> Map.of(ORDERS, WRITE);
-      case Request.Fetch _, Request.Await _ -> Map.of(ORDERS, READ);
-      case Request.Locate _, Request.CheckTopic _ -> Map.of(ORDERS, DESCRIBE);
+      case Request.Fetch _, Request.Await _, Request.ReadKey _ -> Map.of(ORDERS, READ);
+      case Request.Locate _, Request.CheckTopic _, Request.DescribeKeys _ ->
+          Map.of(ORDERS, DESCRIBE);
       case Request.Commit _ -> Map.of(ORDERS, READ, BILLING, READ);
       case Request.Committed _ -> Map.of(ORDERS, DESCRIBE, BILLING, DESCRIBE);
       case Request.Heartbeat _, Request.ShareHeartbeat _ -> Map.of(ORDERS, DESCRIBE, BILLING, READ);

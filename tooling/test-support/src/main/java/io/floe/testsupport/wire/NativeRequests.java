@@ -11,6 +11,7 @@ import io.floe.api.wire.Wire;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.Compression;
+import io.floe.model.keys.KeyQuery;
 import io.floe.model.share.Acknowledgement;
 import io.floe.model.transaction.Isolation;
 import io.floe.model.transaction.ProducerIdentity;
@@ -74,7 +75,9 @@ public final class NativeRequests {
         new Request.ShareAcknowledge(
             1, partition, List.of(new Acknowledgement(0, 0, Acknowledgement.Type.ACCEPT))),
         new Request.ShareAwait(1, partition),
-        new Request.ShareClose(1));
+        new Request.ShareClose(1),
+        new Request.DescribeKeys(partition),
+        new Request.ReadKey(partition, KeyQuery.latest(new byte[1])));
   }
 
   public static Request.Produce produce(PartitionId partition, int valueBytes) {

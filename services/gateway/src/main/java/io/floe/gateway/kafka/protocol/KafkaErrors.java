@@ -63,6 +63,7 @@ public final class KafkaErrors {
       case NO_SPACE, STORE_FAILED -> Errors.KAFKA_STORAGE_ERROR;
       case NOT_AUTHORIZED -> Errors.TOPIC_AUTHORIZATION_FAILED;
       case NOT_VERIFIED -> Errors.INVALID_TXN_STATE;
+      case VERSION_CONFLICT -> Errors.INVALID_RECORD;
       case MIRRORED -> Errors.POLICY_VIOLATION;
     };
   }

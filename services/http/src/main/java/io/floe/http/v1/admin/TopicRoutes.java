@@ -17,6 +17,7 @@ import io.floe.http.rest.Route;
 import io.floe.http.rest.Rule;
 import io.floe.model.NodeId;
 import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.KeyConfigs;
 import io.floe.model.metadata.MetadataLimits;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.ScheduleConfigs;
@@ -57,6 +58,7 @@ final class TopicRoutes {
       boolean sparse,
       boolean tiered,
       boolean scheduled,
+      String keys,
       int partitions,
       int replicationFactor,
       int replicas,
@@ -75,6 +77,7 @@ final class TopicRoutes {
           topic.partitions().stream().anyMatch(each -> each.compaction().generation() > 0),
           topic.isTiered(),
           ScheduleConfigs.target(topic) != null,
+          topic.config(KeyConfigs.KEYS),
           topic.partitions().size(),
           topic.replicationFactor(),
           topic.copies(state.takerCount()),
@@ -92,6 +95,7 @@ final class TopicRoutes {
           false,
           spec.preview(state).isTiered(),
           ScheduleConfigs.target(spec.preview(state)) != null,
+          spec.preview(state).config(KeyConfigs.KEYS),
           spec.partitions(),
           spec.replicationFactor(),
           Math.clamp(state.takerCount(), 1, spec.replicationFactor()),

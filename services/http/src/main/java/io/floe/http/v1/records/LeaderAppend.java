@@ -46,7 +46,8 @@ final class LeaderAppend {
     MOVED,
     REFUSED,
     NO_SPACE,
-    UNKNOWN
+    UNKNOWN,
+    CONFLICT
   }
 
   /// @param logAppendTime the records' timestamp if the log has set it
@@ -153,6 +154,7 @@ final class LeaderAppend {
               switch (refused.reason()) {
                 case NOT_WRITER, UNKNOWN_PARTITION -> Outcome.MOVED;
                 case NO_SPACE -> Outcome.NO_SPACE;
+                case VERSION_CONFLICT -> Outcome.CONFLICT;
                 case OVERLOADED,
                     STORE_FAILED,
                     OUT_OF_ORDER_SEQUENCE,

@@ -10,11 +10,11 @@ import io.floe.http.rest.Call;
 import io.floe.http.rest.Problem;
 import io.floe.http.v1.records.LeaderAppend.Outcome;
 import io.floe.model.PartitionId;
-import io.floe.model.Partitioner;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.BatchValidation;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordValidation;
+import io.floe.model.keys.KeyLayout;
 import io.floe.model.metadata.ScheduleConfigs;
 import io.floe.model.metadata.TopicConfigs;
 import io.floe.model.metadata.TopicRecord;
@@ -135,12 +135,13 @@ final class Produce {
   private static SortedMap<Integer, List<Integer>> assignPartitions(
       Call call, TopicRecord topic, List<NewRecord> records) {
     int keyless = anyPartition(call, topic);
+    KeyLayout layout = KeyLayout.of(topic);
     SortedMap<Integer, List<Integer>> indexes = new TreeMap<>();
     for (int i = 0; i < records.size(); i++) {
       Integer partition = records.get(i).partition();
       byte[] key = records.get(i).key();
       if (partition == null) {
-        partition = key == null ? keyless : Partitioner.partitionOf(key, topic.partitions().size());
+        partition = key == null ? keyless : layout.partitionOf(key);
       }
       indexes.computeIfAbsent(partition, _ -> new ArrayList<>()).add(i);
     }
@@ -233,6 +234,8 @@ final class Produce {
       problem =
           new Problem(409, "partially-written", "only some records are written; " + cause)
               .with("outcome", "unknown");
+    } else if (first.outcome() == Outcome.CONFLICT) {
+      problem = new Problem(409, "version-conflict", "nothing is written; " + cause);
     } else if (first.outcome() == Outcome.NO_SPACE) {
       problem = new Problem(507, "not-stored", "nothing is written; " + cause);
     } else {

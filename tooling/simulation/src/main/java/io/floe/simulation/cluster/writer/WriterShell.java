@@ -585,7 +585,7 @@ public final class WriterShell implements WriterEffects {
       case OUT_OF_ORDER_SEQUENCE -> world.count(ClusterFault.APPEND_OUT_OF_ORDER);
       case UNKNOWN_PRODUCER -> world.count(ClusterFault.FIRST_BATCH_OVERTAKEN);
       case PRODUCER_FENCED -> world.count(ClusterFault.PRODUCER_FENCED);
-      case NOT_WRITER, UNKNOWN_PARTITION, NO_SPACE, STORE_FAILED -> {}
+      case NOT_WRITER, UNKNOWN_PARTITION, NO_SPACE, STORE_FAILED, VERSION_UNSETTLED -> {}
     }
     take(token).onAnswer().accept(new SimulatedHost.Answer.Refused(reason));
   }

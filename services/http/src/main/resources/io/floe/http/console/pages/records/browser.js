@@ -14,6 +14,9 @@ import { latestSchemas } from './schemas.js';
 /** @import { View } from '../../lib/location.js' */
 /** @import { Selection } from './reader.js' */
 
+/** The starts that read the log in order, and so take conditions. */
+const SCANS = ['newest', 'oldest', 'offset', 'time'];
+
 /** The most partitions that the API reads in one request. */
 const PARTITIONS_PER_READ = 1000;
 
@@ -30,6 +33,8 @@ export function recordBrowser(view, topic) {
   const { query } = view;
   const partition = select('partition', partitionOptions(topic.partitions), query.partition);
   const start = select('start', [['newest', 'Newest'], ['oldest', 'Oldest'], ['offset', 'Offset'], ['time', 'Time']], query.start);
+  if (topic.keys !== 'off') start.append(h('option', { value: 'key', selected: query.start === 'key' }, 'Key (indexed)'));
+  const key = input('lookup', { maxlength: 1024, value: query.lookup, placeholder: 'The whole key' });
   const offset = input('offset', { type: 'number', min: 0, max: Number.MAX_SAFE_INTEGER, required: true, value: query.offset ?? 0 });
   const time = timeInput('time', Number(query.time ?? Date.now() - 3_600_000));
   const filter = new FilterFields(query);
@@ -42,7 +47,8 @@ export function recordBrowser(view, topic) {
     field('Start at', start),
     shownFor(start, ['offset'], field('Offset', offset)),
     shownFor(start, ['time'], field('Local time', time)),
-    h('div', { class: 'grow' }, field('Search', filter.search)),
+    shownFor(start, ['key'], h('div', { class: 'grow' }, field('Key', key))),
+    shownFor(start, SCANS, h('div', { class: 'grow' }, field('Search', filter.search))),
     actions,
     filter.more);
   filter.more.append(field('Isolation', isolation));
@@ -82,6 +88,7 @@ export function recordBrowser(view, topic) {
     // An offset belongs to one partition.
     if (start.value === 'offset' && !isOnePartition(partition.value)) partition.value = '0';
     isTailing = tails;
+    filter.more.hidden ||= start.value === 'key';
     showActions();
     if (!form.checkValidity()) return;
 
@@ -92,7 +99,8 @@ export function recordBrowser(view, topic) {
       start: /** @type {Selection['start']} */ (start.value),
       offset: Number(offset.value),
       timeMillis: new Date(time.value).getTime(),
-      filter: filter.value(),
+      key: key.value,
+      filter: start.value === 'key' ? {} : filter.value(),
       isolation: /** @type {Selection['isolation']} */ (isolation.value),
     };
     view.update({
@@ -100,6 +108,7 @@ export function recordBrowser(view, topic) {
       start: selection.start === 'newest' ? null : selection.start,
       offset: selection.start === 'offset' ? selection.offset : null,
       time: selection.start === 'time' ? selection.timeMillis : null,
+      lookup: selection.start === 'key' ? selection.key : null,
       ...filter.address(),
       isolation: selection.isolation === 'read_committed' ? null : selection.isolation,
       tail: tails ? 'on' : null,
@@ -137,7 +146,7 @@ export function recordBrowser(view, topic) {
   function showActions() {
     patch(actions,
       h('button', { type: 'submit', class: 'button' }, 'Show'),
-      h('button', { type: 'button', class: 'button', 'aria-expanded': String(!filter.more.hidden), onclick: toggleFilters }, 'Filters'),
+      start.value !== 'key' && h('button', { type: 'button', class: 'button', 'aria-expanded': String(!filter.more.hidden), onclick: toggleFilters }, 'Filters'),
       isTailing ? button('Pause', pauseTail, { icon: 'pause' }) : button('Live tail', () => load(true, 'replace'), { icon: 'play' }),
       mayProduce && button('Produce', () => produce(topic, { partition: isOnePartition(partition.value) ? partition.value : '' }, reload), { kind: 'primary', icon: 'plus' }));
   }

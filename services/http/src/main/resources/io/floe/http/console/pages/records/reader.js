@@ -8,7 +8,8 @@ import { hasConditions } from './filter.js';
  * @typedef {object} Selection
  * @property {string} topic
  * @property {string} partition a number, a range such as `0-999`, or empty for all
- * @property {'newest' | 'oldest' | 'offset' | 'time'} start
+ * @property {'newest' | 'oldest' | 'offset' | 'time' | 'key'} start
+ * @property {string} key for a read through the topic's key index
  * @property {number} offset
  * @property {number} timeMillis
  * @property {import('./filter.js').Filter} filter
@@ -77,6 +78,7 @@ export class Reader {
       oldest: { from: 'earliest' },
       offset: { from: String(selection.offset) },
       time: { timestamp: selection.timeMillis },
+      key: {},
     }[selection.start];
   }
 
@@ -116,6 +118,7 @@ export class Reader {
   }
 
   async #page() {
+    if (this.selection.start === 'key') return this.#history();
     let found = 0;
     for (let request = 0; request < SEARCH_REQUESTS_MAX; request++) {
       const wanted = PAGE_SIZE - found;
@@ -128,6 +131,16 @@ export class Reader {
       if (!this.hasMore || found >= PAGE_SIZE || !this.isSearch) return;
       this.changed();
     }
+  }
+
+  async #history() {
+    const { selection: { topic, partition, key }, signal } = this;
+    const query = { key, history: true, cursor: this.#position.cursor, limit: PAGE_SIZE, truncateBytes: PREVIEW_BYTES, decode: true };
+    const page = await api('get', '/v1/topics/{topic}/keys',
+      { path: { topic }, query: { ...query, partition: this.isOnePartition ? Number(partition) : undefined }, signal });
+    this.#position = { cursor: page.cursor ?? undefined };
+    this.hasMore = page.cursor !== null;
+    this.#append(page.items);
   }
 
   async #follow() {

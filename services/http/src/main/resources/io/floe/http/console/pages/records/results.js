@@ -91,6 +91,8 @@ function summary(reader, mode) {
   if (mode !== 'browse') {
     if (records.length >= TAIL_ROWS_MAX) parts.push(`The tail keeps the last ${TAIL_ROWS_MAX}.`);
     if (reader.passedRecords > 0) parts.push('Records arrive faster than they are shown, so some are left out.');
+  } else if (reader.selection.start === 'key') {
+    parts.push(reader.hasMore ? 'The key has more.' : 'The key has no more.');
   } else if (reader.isNewestFirst) {
     if (isSearch) parts.push(reader.hasMore ? `Up to ${count(reader.remainingRecords)} more to the start of the log.` : 'Reached the start of the log.');
   } else {
@@ -108,6 +110,7 @@ function summary(reader, mode) {
 function nothing({ selection: { start }, isSearch, hasMore }, mode) {
   if (mode === 'live') return empty('Waiting for records', isSearch && 'New records that match will appear here.');
   if (isSearch) return empty(hasMore ? 'No match so far' : 'No matching records');
+  if (start === 'key') return empty('No records with this key');
   if (start === 'offset' || start === 'time') return empty('No records from here on', `Choose an earlier ${start}.`);
   return empty('No records', 'Produce one here, or with any Kafka client.');
 }

@@ -1,4 +1,4 @@
-package io.floe.journal;
+package io.floe.testsupport;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,10 +14,10 @@ import org.scalatest.events.TestSucceeded;
 import scala.Option;
 
 /// Runs a ScalaTest suite once and reports each of its tests as one of JUnit's.
-final class ScalaTestRunner {
+public final class ScalaTestRunner {
   private ScalaTestRunner() {}
 
-  static List<DynamicTest> run(Suite suite) {
+  public static List<DynamicTest> run(Suite suite) {
     List<Event> events = Collections.synchronizedList(new ArrayList<>());
     suite
         .run(
