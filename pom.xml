@@ -93,6 +93,7 @@
     <pekko.connectors.kafka.version>1.2.0</pekko.connectors.kafka.version>
     <pekko.projection.version>1.0.0</pekko.projection.version>
     <pekko.jdbc.version>1.1.1</pekko.jdbc.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <h2.version>2.5.252</h2.version>
     <agrona.version>2.4.1</agrona.version>
     <aeron.version>1.51.0</aeron.version>
@@ -184,6 +185,7 @@
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-projection-eventsourced_${scala.suffix}</artifactId><version>${pekko.projection.version}</version></dependency>
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-projection-jdbc_${scala.suffix}</artifactId><version>${pekko.projection.version}</version></dependency>
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-jdbc_${scala.suffix}</artifactId><version>${pekko.jdbc.version}</version></dependency>
+      <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version></dependency>
       <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>${h2.version}</version></dependency>
       <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>${agrona.version}</version></dependency>
       <dependency><groupId>io.aeron</groupId><artifactId>aeron-client</artifactId><version>${aeron.version}</version></dependency>

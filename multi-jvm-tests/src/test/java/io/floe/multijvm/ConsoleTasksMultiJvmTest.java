@@ -209,4 +209,14 @@ final class ConsoleTasksMultiJvmTest {
     browser.click(browser.column("Next records", "Offset").getFirst());
     browser.awaitText("table[aria-label=Records] tbody tr", "first");
   }
+
+  @Test
+  void showsTheHistoryOfAKeyFromItsIndex() throws Exception {
+    floe("", "topic create ledger --partitions 2 -c floe.keys=indexed");
+    floe("a7:opened\nb2:other\na7:paid\n", "produce ledger --key-separator :");
+    CONSOLE.open("topics/ledger?start=key&lookup=a7");
+    browser.awaitColumn("Records", "Value", List.of("opened", "paid"));
+    browser.awaitText("main", "The key has no more.");
+    CONSOLE.saveScreenshot("key-history");
+  }
 }

@@ -37,6 +37,11 @@ final class Postgres implements SourceDatabase, AutoCloseable {
   ///
   /// @param directory the test's own, directly below a directory that everyone may enter
   Postgres(Path directory) throws IOException, InterruptedException {
+    this(directory, "-c wal_level=logical -c fsync=off");
+  }
+
+  /// With other settings than those for change data capture.
+  Postgres(Path directory, String options) throws IOException, InterruptedException {
     home = Files.createDirectory(directory.resolve("postgresql"));
     Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwx------"));
     root = installation();
@@ -58,9 +63,9 @@ final class Postgres implements SourceDatabase, AutoCloseable {
     // A test that times out is abandoned before it closes its resources.
     Runtime.getRuntime().addShutdownHook(stopAtExit);
     String settings =
-        "-c listen_addresses=127.0.0.1 -c port=%d -c unix_socket_directories= -c wal_level=logical"
-                .formatted(port)
-            + " -c jit=off -c fsync=off";
+        "-c listen_addresses=127.0.0.1 -c port=%d -c unix_socket_directories=".formatted(port)
+            + " -c jit=off "
+            + options;
     Path log = home.resolve("server.log");
     int exitCode = run("pg_ctl", "start", "--log=" + log, "-o", settings).exitCode();
     assertThat(exitCode).as(Files.readString(log)).isZero();

@@ -7,6 +7,7 @@ import io.floe.actors.node.HostPort;
 import io.floe.api.admin.tunnel.AdminConfigs;
 import io.floe.cli.UserPage;
 import io.floe.gateway.share.QueueConfig;
+import io.floe.model.keys.Versions;
 import io.floe.model.metadata.TopicConfigRules;
 import io.floe.model.schedule.ScheduleHeaders;
 import java.io.IOException;
@@ -42,6 +43,9 @@ final class DocumentedSettingsTest {
           ScheduleHeaders.AT,
           ScheduleHeaders.ORIGIN,
           ScheduleHeaders.PROGRESS,
+          Versions.VERSION,
+          Versions.PREVIOUS,
+          Versions.APPEND_ID,
           "floe.replayed.from");
 
   private static final Pattern VARIABLE = Pattern.compile("FLOE_SET_[A-Z][A-Z0-9_]*");

@@ -9,6 +9,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.client.ConsumerRecord;
 import io.floe.client.Header;
+import io.floe.client.KeyWrite;
 import io.floe.client.KeyedRecord;
 import io.floe.client.Keys;
 import io.floe.model.Partitioner;
@@ -332,6 +333,38 @@ class ClusterPluginsTest {
             Header.of("pekko.serializer", "20"),
             Header.of("pekko.tag", "red"));
     assertThat(recovered()).isEqualTo("{\"a\":1}@1");
+  }
+
+  @Test
+  void readsTheRecordsOfTheFirstFormat() {
+    Function<String, List<Header>> headers =
+        text ->
+            Stream.of(text.split(" ", -1))
+                .map(each -> each.split("=", 2))
+                .map(pair -> Header.of(pair[0], pair[1]))
+                .toList();
+    Keys<String, byte[]> snapshots = SharedClient.of(system, ConfigFactory.empty()).snapshots.keys;
+    for (int i = 0; i < 3; i++) {
+      join(
+          records()
+              .append(
+                  List.of(
+                      KeyWrite.of(ID, i, ("e" + i).getBytes(UTF_8))
+                          .withHeaders(headers.apply("pekko.serializer=20 pekko.writer=w")))));
+    }
+    join(
+        snapshots.append(
+            List.of(
+                KeyWrite.of("snapshot/" + ID, 0, "s".getBytes(UTF_8))
+                    .withHeaders(
+                        headers.apply(
+                            "pekko.serializer=20 pekko.sequence-nr=1 pekko.timestamp=7 pekko.last-event=1")))));
+    join(
+        snapshots.append(
+            List.of(
+                KeyWrite.of("deleted/" + ID, 0, new byte[0])
+                    .withHeaders(headers.apply("pekko.deleted-to=2")))));
+    assertThat(recovered()).isEqualTo("[s]e2@3");
   }
 
   @Test

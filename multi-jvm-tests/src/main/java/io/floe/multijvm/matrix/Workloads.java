@@ -16,6 +16,7 @@ import io.floe.multijvm.workload.TieredWorkload;
 import io.floe.multijvm.workload.TopicWorkload;
 import io.floe.multijvm.workload.TransactionWorkload;
 import io.floe.multijvm.workload.TransitWorkload;
+import io.floe.multijvm.workload.VersionWorkload;
 import io.floe.multijvm.workload.Workload;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,6 +45,7 @@ final class Workloads {
           "queues-compaction",
           "tiered-queues",
           "schedules",
+          "versions",
           "s3-log",
           TransitWorkload.LARGE,
           "schemas",
@@ -82,6 +84,7 @@ final class Workloads {
       case "transactions" -> new TransactionWorkload(50);
       case "compaction" -> new CompactionWorkload(100);
       case "schedules" -> new ScheduleWorkload(30);
+      case "versions" -> new VersionWorkload(20);
       case "queues" -> new QueueWorkload(QueueWorkload.Variant.PLAIN);
       case "queues-transactions" -> new QueueWorkload(QueueWorkload.Variant.TRANSACTIONAL);
       case "queues-compaction" -> new QueueWorkload(QueueWorkload.Variant.COMPACTED);

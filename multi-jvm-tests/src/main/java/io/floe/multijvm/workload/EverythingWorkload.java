@@ -35,6 +35,7 @@ public final class EverythingWorkload implements Workload {
           new SchemaWorkload(800),
           new MirrorWorkload(800),
           new ScheduleWorkload(400),
+          new VersionWorkload(400),
           new QueueWorkload(QueueWorkload.Variant.PLAIN, 4, 600),
           TableWorkload.appending(
               TieredWorkload.onS3(new TransitWorkload(new TransactionWorkload(1_000), false))),

@@ -32,6 +32,7 @@ final class EverythingWorkloadTest {
             "schemas",
             "mirror",
             "schedules",
+            "versions",
             "queues",
             "s3-transit-transactions",
             "s3-transit-compaction",

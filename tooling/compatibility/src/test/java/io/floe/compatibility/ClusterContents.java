@@ -54,7 +54,7 @@ final class ClusterContents {
     lines.addAll(configs(kafka, KafkaClients.broker(1)));
     List<TopicPartition> partitions = new ArrayList<>();
     for (String name : Await.result(kafka.admin().listTopics().names())) {
-      if (ScheduleContents.owns(name)) {
+      if (ScheduleContents.owns(name) || name.equals(KeyContents.TOPIC)) {
         continue;
       }
       TopicDescription topic = kafka.describe(name);

@@ -220,6 +220,8 @@ final class ClusterFixtureWriter implements AutoCloseable {
       if (level >= 12) {
         ScheduleContents.write(kafka, addresses.size());
         contents.add(ScheduleContents.LINE);
+        KeyContents.write(kafka, addresses.size());
+        contents.add(KeyContents.LINE);
       }
       deleteTopic(kafka, "deleted");
       deleteTopic(kafka, "recreated");

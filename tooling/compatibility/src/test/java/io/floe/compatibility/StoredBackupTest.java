@@ -53,6 +53,9 @@ final class StoredBackupTest {
     if (stored.contains(ScheduleContents.LINE)) {
       partitions.addAll(ScheduleContents.PARTITIONS);
     }
+    if (stored.contains(KeyContents.LINE)) {
+      partitions.add(KeyContents.TOPIC + "-0");
+    }
     assertThat(report.path("partitions"))
         .filteredOn(each -> !INTERNAL_TOPICS.contains(each.path("topic").asText()))
         .map(each -> each.path("topic").asText() + "-" + each.path("partition").asInt())

@@ -108,6 +108,9 @@ final class StoredCluster {
       if (expected.contains(ScheduleContents.LINE)) {
         ScheduleContents.check(kafka, brokers.getFirst());
       }
+      if (expected.contains(KeyContents.LINE)) {
+        KeyContents.check(kafka, brokers.getFirst());
+      }
       finalizeUpgrade(brokers.getFirst());
       expected.addAll(
           SecurityContents.write(kafka, expected.size(), FeatureLevel.HIGHEST.number()));

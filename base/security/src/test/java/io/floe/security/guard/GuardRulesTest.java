@@ -53,6 +53,7 @@ import io.floe.api.transaction.TransactionalWrite;
 import io.floe.api.transaction.Transactions;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
+import io.floe.model.keys.KeyQuery;
 import io.floe.model.mirror.MirrorSpec;
 import io.floe.model.schema.Fingerprint;
 import io.floe.model.schema.RegistryMode;
@@ -448,6 +449,12 @@ class GuardRulesTest {
               .or(WRITE, TOPIC),
           new Rule("Log.schedule", a -> a.node.log().schedule(a.me, PARTITION))
               .needs(DESCRIBE, TOPIC),
+          new Rule("Log.keyIndex", a -> a.node.log().keyIndex(a.me, PARTITION))
+              .needs(DESCRIBE, TOPIC),
+          new Rule(
+                  "Log.readKey",
+                  a -> a.node.log().readKey(a.me, PARTITION, KeyQuery.latest(new byte[1])))
+              .needs(READ, TOPIC),
           new Rule("Log.replica", a -> a.node.log().replica(a.me, PARTITION))
               .needs(DESCRIBE, TOPIC)
               .or(READ, TOPIC)

@@ -21,6 +21,7 @@ import io.floe.api.group.Membership;
 import io.floe.api.group.ShareGroups;
 import io.floe.api.jobs.Jobs;
 import io.floe.api.limits.LimitRefusals;
+import io.floe.api.log.KeyIndexStatus;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.PartitionReplica;
@@ -122,6 +123,7 @@ final class RecordingNode implements LogService, AutoCloseable {
         "Log.schedule",
         new ScheduleStatus(
             ScheduleStatus.State.RUNNING, null, 0, 0, true, List.of(), 0, 0, 0, 0, 0));
+    results.put("Log.keyIndex", new KeyIndexStatus(0, 0, 0, 0, false, 0, null));
     results.put("Admin.security", recording(SecurityAdmin.class));
     results.put("Admin.compaction", recording(CompactionAdmin.class));
     results.put("CompactionAdmin.start", AdminResult.DONE);

@@ -58,7 +58,11 @@ class CatalogueTest {
     api.send("POST", topic + "/records", "{\"records\": [{\"key\": \"k\", \"value\": \"v\"}]}")
         .json(200);
     api.send("POST", topic + "/compaction").json(202);
-    api.send("POST", "/v1/topics", "{\"name\": \"metrics-due\"}").json(201);
+    api.send(
+            "POST",
+            "/v1/topics",
+            "{\"name\": \"metrics-due\", \"configs\": {\"floe.keys\": \"indexed\"}}")
+        .json(201);
     api.send(
             "POST",
             "/v1/topics",

@@ -31,7 +31,7 @@ class TopicRoutesTest {
     assertThat(planned)
         .isEqualTo(
             json(
-                "{'name': 'routes.Life', 'id': null, 'internal': false, 'compacted': false, 'sparse': false, 'tiered': false, 'scheduled': false, 'partitions': 1, 'replicationFactor': 3, 'replicas': 3, 'configs': {'retention.ms': '60000'},"
+                "{'name': 'routes.Life', 'id': null, 'internal': false, 'compacted': false, 'sparse': false, 'tiered': false, 'scheduled': false, 'keys': 'off', 'partitions': 1, 'replicationFactor': 3, 'replicas': 3, 'configs': {'retention.ms': '60000'},"
                     + " 'authorizedOperations': ['read', 'write', 'delete', 'alter', 'describe', 'describe_configs', 'alter_configs']}"));
     assertThat(created).isEqualTo(planned.put("id", topic("routes.Life").id().toString()));
     assertThat(api.get(reply.header("Location"))).isEqualTo(created);

@@ -102,6 +102,8 @@ final class Rights {
       POST   groups/{group}/offsets/reset?dryRun | READ GROUP | {'to': 'latest'}
       GET    groups/{group}/config | DESCRIBE_CONFIGS GROUP
       PATCH  groups/{group}/config?dryRun | ALTER_CONFIGS GROUP | {'configs': {'floe.share.order': 'key'}}
+      GET    topics/{topic}/keys?key=k | READ TOPIC
+      GET    topics/{topic}/key-index | DESCRIBE TOPIC
       GET    schedules | none
       GET    schedules/{topic} | DESCRIBE TOPIC
       GET    subjects | none
