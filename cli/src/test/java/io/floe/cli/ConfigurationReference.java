@@ -28,6 +28,7 @@ final class ConfigurationReference {
           "services/http",
           "base/security",
           "libraries/streams",
+          "libraries/persistence",
           "libraries/journal");
 
   private static final Pattern SECTION = Pattern.compile("([\\w.-]+) \\{");

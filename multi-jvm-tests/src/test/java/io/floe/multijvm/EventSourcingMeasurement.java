@@ -25,7 +25,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.jdbc.query.javadsl.JdbcReadJournal;
 import org.apache.pekko.persistence.jdbc.testkit.javadsl.SchemaUtils;
 import org.apache.pekko.persistence.query.Offset;
@@ -111,11 +110,11 @@ final class EventSourcingMeasurement {
   }
 
   private static ActorSystem<Void> system(String settings) {
-    return ActorSystem.create(
-        Behaviors.empty(),
-        "accounts",
-        ConfigFactory.parseString("pekko.actor.provider = local\n" + settings)
-            .withFallback(ConfigFactory.load("accounts")));
+    return Adapter.toTyped(
+        org.apache.pekko.actor.ActorSystem.create(
+            "accounts",
+            ConfigFactory.parseString("pekko.actor.provider = local\n" + settings)
+                .withFallback(ConfigFactory.load("accounts"))));
   }
 
   private Journal floe() throws Exception {

@@ -44,6 +44,7 @@ final class IndexUpkeep {
     private volatile boolean isRunning;
     private volatile long dueNanos = System.nanoTime();
     private volatile @Nullable String problem;
+    private int failures;
 
     Task(Executor threads, long retryNanos) {
       this.threads = threads;
@@ -63,13 +64,13 @@ final class IndexUpkeep {
       try {
         work.run();
         problem = null;
+        failures = 0;
       } catch (IOException | RuntimeException e) {
         dueNanos = System.nanoTime() + retryNanos;
         String cause = e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString();
-        // Failovers cause short failures, which need no warning.
-        if (problem != null
-            && System.nanoTime() - warnedNanos > 600 * SECOND_NANOS
-            && index.current() != null) {
+        // Failovers cause single failures, which are nobody's problem.
+        problem = ++failures > 1 ? cause : null;
+        if (problem != null && System.nanoTime() - warnedNanos > 600 * SECOND_NANOS) {
           warnedNanos = System.nanoTime();
           LOG.atWarn()
               .addKeyValue("partition", index.id())
@@ -77,7 +78,6 @@ final class IndexUpkeep {
               .setCause(e instanceof IOException ? null : e)
               .log("work on a key index fails; retrying");
         }
-        problem = cause;
       } finally {
         isRunning = false;
       }

@@ -38,6 +38,9 @@ public final class KeyIndexes {
   private static final long MEMORY_BYTES = 32 << 20;
   private static final Duration TICK = Duration.ofMillis(20);
 
+  /// A tick visits every index, so many indexes get fewer ticks.
+  private static final long TICK_NANOS_PER_INDEX = 50_000;
+
   private final LogService node;
   private final Log log;
   private final Path root;
@@ -107,14 +110,14 @@ public final class KeyIndexes {
           node.jobs()
               .after(
                   "key-indexes",
-                  TICK,
+                  TICK.plusNanos(TICK_NANOS_PER_INDEX * indexes.size()),
                   () -> {
                     isTickScheduled.set(false);
                     job.wake();
                   });
     }
     limitMemory();
-    for (IndexUpkeep upkeep : indexes.values()) {
+    for (IndexUpkeep upkeep : List.copyOf(indexes.values())) {
       if (!upkeep.tick()) {
         indexes.remove(upkeep.index.id());
         // The node may be a replica again by now.

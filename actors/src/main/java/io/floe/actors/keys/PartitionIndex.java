@@ -140,7 +140,7 @@ final class PartitionIndex {
   /// index is not open.
   @Nullable IndexView advance(long target) throws IOException {
     IndexView open = current();
-    if ((open != null && open.position() >= target && !isFlushWanted) || !tryLock()) {
+    if ((open != null && open.position() >= target) || !tryLock()) {
       return open;
     }
     try {

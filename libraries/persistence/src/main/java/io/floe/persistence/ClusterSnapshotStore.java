@@ -71,7 +71,7 @@ public final class ClusterSnapshotStore extends SnapshotStore {
   }
 
   @Override
-  public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
+  public Future<@Nullable Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
     String persistenceId = metadata.persistenceId();
     List<Header> headers =
         List.of(
@@ -102,7 +102,7 @@ public final class ClusterSnapshotStore extends SnapshotStore {
 
   /// A timestamp of 0 stands for any.
   @Override
-  public Future<Void> doDeleteAsync(SnapshotMetadata wanted) {
+  public Future<@Nullable Void> doDeleteAsync(SnapshotMetadata wanted) {
     return delete(
         wanted.persistenceId(),
         stored ->
@@ -111,11 +111,12 @@ public final class ClusterSnapshotStore extends SnapshotStore {
   }
 
   @Override
-  public Future<Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
+  public Future<@Nullable Void> doDeleteAsync(
+      String persistenceId, SnapshotSelectionCriteria criteria) {
     return delete(persistenceId, criteria::matches);
   }
 
-  private Future<Void> delete(String persistenceId, Predicate<SnapshotMetadata> matches) {
+  private Future<@Nullable Void> delete(String persistenceId, Predicate<SnapshotMetadata> matches) {
     return ScalaFutures.of(
         client.snapshots.update(
             PREFIX + persistenceId,

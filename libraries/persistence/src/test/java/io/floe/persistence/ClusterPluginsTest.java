@@ -246,6 +246,12 @@ class ClusterPluginsTest {
   void splitsALongCallAndRecoversOverSeveralPages() {
     Object[] events = IntStream.range(0, 2_500).mapToObj(i -> (i + ",").repeat(50)).toArray();
     assertThat(send(entity(system, ID), events).equals(recovered())).isTrue();
+    assertThat(all(journal.currentEventsBySlices("Note", SLICE, SLICE, Offset.noOffset())))
+        .hasSize(events.length);
+    assertThat(all(journal.currentEventsByPersistenceId(ID, 0, Long.MAX_VALUE)))
+        .hasSize(events.length);
+    assertThat(all(journal.eventsByPersistenceId(ID, 0, 0))).isEmpty();
+    assertThat(all(journal.eventsByPersistenceId(ID, 1, 2_500))).hasSize(events.length);
     assertThat(failures).isEmpty();
   }
 

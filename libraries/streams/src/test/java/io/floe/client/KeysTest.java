@@ -4,14 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.floe.actors.log.LogService;
 import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.TopicSpec;
+import io.floe.api.log.AppendResult;
 import io.floe.api.log.KeyIndexStatus;
+import io.floe.api.log.Log;
+import io.floe.api.log.PartitionLog;
 import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
+import io.floe.model.batch.BatchInfo;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.testcluster.InProcessCluster;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,12 +26,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
@@ -134,6 +144,129 @@ final class KeysTest {
             IntStream.range(0, 3).mapToObj(i -> KeyWrite.of("k", i, written.get(i))).toList()));
     IntStream.range(3, 7).forEach(i -> join(keys.append("k", i, written.get(i))));
     assertThat(values(keys.history("k")).equals(written)).isTrue();
+  }
+
+  /// Passes every call on, but lets `results` replace the answers of one method.
+  private static <T> T around(
+      Class<T> type, T target, String method, UnaryOperator<Object> results) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (_, called, arguments) -> {
+              Object result = called.invoke(target, arguments);
+              return called.getName().equals(method) ? results.apply(result) : result;
+            }));
+  }
+
+  /// A client in the leader, whose first append ends with an unknown outcome.
+  private Keys<String, String> losingAnAnswer(PartitionId id, boolean arrives, Runnable meanwhile) {
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    UnaryOperator<Object> lossy =
+        real ->
+            Proxy.newProxyInstance(
+                PartitionLog.class.getClassLoader(),
+                new Class<?>[] {PartitionLog.class},
+                (_, called, arguments) -> {
+                  if (!called.getName().equals("append") || !isFirst.getAndSet(false)) {
+                    return called.invoke(real, arguments);
+                  }
+                  Object onResult = arguments[2];
+                  CompletableFuture<AppendResult> lost = new CompletableFuture<>();
+                  if (arrives) {
+                    ((PartitionLog) real)
+                        .append(
+                            (ByteBuffer) arguments[0], (BatchInfo) arguments[1], lost::complete);
+                    lost.join();
+                  }
+                  meanwhile.run();
+                  return java.util.function.Consumer.class
+                      .getMethod("accept", Object.class)
+                      .invoke(onResult, new AppendResult.Unknown("lost"));
+                });
+    LogService leader = cluster.node(open(id).writer().node().value());
+    return Keys.of(
+        ClientLog.of(
+            around(
+                LogService.class,
+                leader,
+                "log",
+                real -> around(Log.class, (Log) real, "partition", lossy))),
+        topic,
+        Serializer.string(),
+        Deserializer.string());
+  }
+
+  @Test
+  void tellsItsOwnAppendFromAnEqualOneAfterALostAnswer() {
+    PartitionId id = create(3);
+    join(keys.append("other", 0, "v"));
+    List<KeyWrite<String, String>> both =
+        List.of(KeyWrite.of("a", 0, "same"), KeyWrite.of("a", 1, "same"));
+    assertThat(
+            join(losingAnAnswer(id, true, () -> join(keys.append("a", 2, "later"))).append(both)))
+        .isEqualTo(new KeyAppend.Stored(0, 1));
+    assertThat(
+            join(
+                losingAnAnswer(id, false, () -> join(keys.append("b", 0, "same")))
+                    .append("b", 0, "same")))
+        .isEqualTo(new KeyAppend.Conflict(0, 1));
+    assertThatThrownBy(() -> join(losingAnAnswer(id, false, () -> {}).append("c", 5, "ahead")))
+        .cause()
+        .extracting("reason")
+        .isEqualTo(KeysException.Reason.OUTCOME_UNKNOWN);
+    assertThat(values(keys.history("a"))).containsExactly("same", "same", "later");
+  }
+
+  @Test
+  void aLeaderWithoutItsFollowersReportsNeitherARecordNorAConflict() {
+    try (InProcessCluster own = InProcessCluster.start(3, "")) {
+      PartitionId id = create(own, 1, 3, Map.of("floe.keys", "versioned"));
+      int leader = own.node(1).log().metadata().partition(id).last().writer().node().value();
+      Keys<String, String> inside =
+          Keys.of(
+              ClientLog.of(own.node(leader)), topic, Serializer.string(), Deserializer.string());
+      join(inside.append("k", 0, "v"));
+      own.running().stream().filter(node -> node != leader).forEach(own::stop);
+
+      Keys<String, String> brief = inside.withTimeout(Duration.ofSeconds(1));
+      for (CompletionStage<?> call : List.of(brief.latest("k"), brief.append("k", 0, "stale"))) {
+        assertThatThrownBy(() -> join(call)).hasCauseInstanceOf(KeysException.class);
+      }
+    }
+  }
+
+  @Test
+  void aColdLeaderTakesASilentPeerForNoAbsentKey() {
+    try (InProcessCluster own = InProcessCluster.start(3, "floe.replication.repair-rate = 64 KiB");
+        ClientLog client = ClientSettings.connect(own.nativeBootstrap())) {
+      PartitionId id = create(own, 1, 1, Map.of("floe.keys", "versioned"));
+      Keys<String, String> cold =
+          Keys.of(client, topic, Serializer.string(), Deserializer.string());
+      fill(cold, 20_000);
+      int before = own.node(1).log().metadata().partition(id).last().writer().node().value();
+      int next = before % 3 + 1;
+      await()
+          .atMost(WAIT)
+          .until(() -> own.node(before).log().keyIndex(Caller.NODE, id).lagOffsets() == 0);
+      join(
+          own.node(1)
+              .admin()
+              .assignReplicas(
+                  Caller.NODE, id.topic(), Map.of(0, List.of(new NodeId(next))), null, false));
+      await()
+          .atMost(WAIT)
+          .ignoreExceptions()
+          .pollInterval(Duration.ofMillis(5))
+          .until(() -> own.node(next).log().keyIndex(Caller.NODE, id).isCopying());
+      own.stop(before);
+
+      assertThatThrownBy(
+              () -> join(cold.withTimeout(Duration.ofSeconds(3)).append("k7", 0, "again")))
+          .isInstanceOf(CompletionException.class);
+      own.start(before);
+      assertThat(join(cold.append("k7", 0, "again"))).isEqualTo(new KeyAppend.Conflict(0, 1));
+    }
   }
 
   @Test

@@ -31,6 +31,7 @@ final class DeployedArtifactsTest {
           "floe-gateway",
           "floe-embedded",
           "floe-journal",
+          "floe-persistence",
           "floe-schemas",
           "floe-tables",
           "floe-s3");
@@ -38,7 +39,7 @@ final class DeployedArtifactsTest {
   private static final List<String> SHIPPED =
       List.of(
           ("actors admin-client api cli client consensus embedded gateway http journal model server"
-                  + " mirror s3 schemas security storage storage-io streams tables transport")
+                  + " mirror persistence s3 schemas security storage storage-io streams tables transport")
               .split(" ", -1));
 
   @TempDir private static Path directory;

@@ -50,6 +50,8 @@ final class OfferedApi {
           List.of(),
           "floe-embedded",
           List.of("io/floe/embedded/[^/]+"),
+          "floe-persistence",
+          List.of("io/floe/persistence/(Scala)?ClusterReadJournal"),
           "floe-journal",
           List.of("io/floe/journal/(FloeJournal|FloeSnapshotStore)"));
 

@@ -55,9 +55,10 @@ final class RequestAccess {
       case Request.Produce produce -> need(AclOperation.WRITE, produce.partition());
       case Request.Fetch fetch -> need(AclOperation.READ, fetch.partition());
       case Request.Await await -> need(AclOperation.READ, await.partition());
+
+      case Request.Locate locate -> need(AclOperation.DESCRIBE, locate.partition());
       case Request.ReadKey read -> need(AclOperation.READ, read.partition());
       case Request.DescribeKeys describe -> need(AclOperation.DESCRIBE, describe.partition());
-      case Request.Locate locate -> need(AclOperation.DESCRIBE, locate.partition());
       case Request.CheckTopic check ->
           new Need(AclOperation.DESCRIBE, Resource.topic(check.name()));
       // The node API decides these before it looks anything up or forwards it.
