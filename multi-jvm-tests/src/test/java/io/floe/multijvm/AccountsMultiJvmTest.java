@@ -56,7 +56,10 @@ final class AccountsMultiJvmTest {
 
   private static void awaitBookings(BankProcess bank) throws IOException {
     int before = bank.printed("booked").size();
-    await().atMost(WAIT).until(() -> bank.printed("booked").size() > before + 100);
+    await()
+        .atMost(WAIT)
+        .failFast(() -> bank.hasLogged("Exception in thread \"main\""))
+        .until(() -> bank.printed("booked").size() > before + 100);
   }
 
   @Test

@@ -32,6 +32,7 @@ final class BankProcess implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Xmx256m",
+                "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
                 "-Dpekko.cluster.split-brain-resolver.stable-after=5s",
                 "-Dpekko.cluster.sharded-daemon-process.keep-alive-interval=1s",
                 "-cp",

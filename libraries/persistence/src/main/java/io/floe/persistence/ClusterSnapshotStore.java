@@ -11,6 +11,7 @@ import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.persistence.snapshot.japi.SnapshotStore;
+import org.jspecify.annotations.Nullable;
 import scala.concurrent.Future;
 
 /// A Pekko Persistence snapshot store on a Floe cluster, plugin id `floe.cluster-snapshot-store`.
