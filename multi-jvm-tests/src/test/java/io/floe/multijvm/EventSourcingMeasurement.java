@@ -6,8 +6,11 @@ import com.typesafe.config.ConfigFactory;
 import io.floe.examples.accounts.Account;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.persistence.ClusterReadJournal;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +32,7 @@ import org.apache.pekko.persistence.jdbc.query.javadsl.JdbcReadJournal;
 import org.apache.pekko.persistence.jdbc.testkit.javadsl.SchemaUtils;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.PersistenceQuery;
+import org.apache.pekko.persistence.query.typed.javadsl.EventsBySliceQuery;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -133,11 +137,14 @@ final class EventSourcingMeasurement {
     }
     ActorSystem<Void> system =
         system("floe.persistence.bootstrap = \"" + cluster.nativeClients(1) + "\"");
-    ClusterReadJournal queries =
-        PersistenceQuery.get(system)
-            .getReadJournalFor(ClusterReadJournal.class, ClusterReadJournal.IDENTIFIER);
+    return bySlices("Floe", system, ClusterReadJournal.IDENTIFIER);
+  }
+
+  private static Journal bySlices(String name, ActorSystem<Void> system, String plugin) {
+    EventsBySliceQuery queries =
+        PersistenceQuery.get(system).getReadJournalFor(EventsBySliceQuery.class, plugin);
     return new Journal(
-        "Floe",
+        name,
         system,
         false,
         () ->
@@ -147,7 +154,38 @@ final class EventSourcingMeasurement {
                     range ->
                         queries.<Account.Booked>eventsBySlices(
                             "Account", range.first(), range.second(), Offset.noOffset()))
+                .filter(each -> each.eventOption().isDefined())
                 .map(each -> each.event()));
+  }
+
+  /// Creates the plugin's tables in a database of its own.
+  private static Journal r2dbc(Postgres postgres, Path tables, boolean publishes) throws Exception {
+    String database = "r2dbc_" + publishes;
+    String url = postgres.url().replace("/postgres?", "/" + database + "?");
+    for (var step :
+        List.of(
+            Map.entry(postgres.url(), "create database " + database),
+            Map.entry(url, Files.readString(tables)))) {
+      try (var connection = java.sql.DriverManager.getConnection(step.getKey());
+          var statement = connection.createStatement()) {
+        statement.execute(step.getValue());
+      }
+    }
+    ActorSystem<Void> system =
+        system(
+            """
+      pekko.persistence { journal.plugin = pekko.persistence.r2dbc.journal, snapshot-store.plugin = pekko.persistence.r2dbc.snapshot }
+      pekko.persistence.r2dbc.journal.publish-events = %b
+      pekko.persistence.r2dbc.connection-factory.url = "%s"
+      """
+                .formatted(
+                    publishes,
+                    url.replaceFirst(
+                        "jdbc:(.*//)(.*)\\?user=(.*)&password=(.*)", "r2dbc:$1$3:$4@$2")));
+    return bySlices(
+        "PostgreSQL with R2DBC" + (publishes ? " and publish-events" : ""),
+        system,
+        "pekko.persistence.r2dbc.query");
   }
 
   private static Journal jdbc(Postgres postgres) {
@@ -179,7 +217,12 @@ final class EventSourcingMeasurement {
   void besidePostgres() throws Exception {
     try (Postgres postgres =
         new Postgres(fixture.directory(), "-c shared_buffers=1GB -c max_wal_size=4GB")) {
-      List<Journal> journals = List.of(floe(), jdbc(postgres));
+      List<Journal> journals = new ArrayList<>(List.of(floe(), jdbc(postgres)));
+      String tables = System.getProperty("r2dbc.tables");
+      if (tables != null) {
+        journals.add(r2dbc(postgres, Path.of(tables), false));
+        journals.add(r2dbc(postgres, Path.of(tables), true));
+      }
       for (String round : List.of("warm-up", "round 1", "round 2", "round 3")) {
         for (Journal journal : journals) {
           KeysMeasurement.result(
@@ -233,16 +276,18 @@ final class EventSourcingMeasurement {
   /// 500 events a second, each from when it was due. The first five seconds do not count.
   private static String projection(Journal journal) throws InterruptedException {
     BlockingQueue<Long> delays = new LinkedBlockingQueue<>();
+    // R2DBC's query repeats events, which its offset store would drop.
+    Set<String> seen = new HashSet<>();
     journal
         .events
         .get()
-        .filter(event -> event.amount() == 2)
+        .filter(event -> event.amount() == 2 && seen.add(event.reference()))
         .runForeach(
             event -> delays.add(System.nanoTime() - Long.parseLong(event.reference())),
             journal.system);
     List<ActorRef<Account.Book>> accounts = journal.spawn("projected", 64);
     // The query has caught up once these arrive.
-    accounts.forEach(account -> journal.book(account, "0", 2).join());
+    accounts.forEach(account -> journal.book(account, Long.toString(System.nanoTime()), 2).join());
     for (int i = 0; i < accounts.size(); i++) {
       assertThat(delays.poll(10, TimeUnit.MINUTES)).isNotNull();
     }
