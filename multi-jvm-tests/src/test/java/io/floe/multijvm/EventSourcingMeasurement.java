@@ -175,8 +175,8 @@ final class EventSourcingMeasurement {
         system(
             """
       pekko.persistence { journal.plugin = pekko.persistence.r2dbc.journal, snapshot-store.plugin = pekko.persistence.r2dbc.snapshot }
-      pekko.persistence.r2dbc.journal.publish-events = %b
-      pekko.persistence.r2dbc.connection-factory.url = "%s"
+      pekko.persistence.r2dbc { journal.publish-events = %b, query.publish-events = %1$b }
+      pekko.persistence.r2dbc.connection-factory.url = "%2$s"
       """
                 .formatted(
                     publishes,
