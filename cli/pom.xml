@@ -39,6 +39,7 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk-platform-logging</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-embedded</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.floe</groupId><artifactId>floe-persistence</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-test-cluster</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.floe</groupId><artifactId>floe-test-support</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>

@@ -46,6 +46,7 @@ final class ArchitectureTest {
           entry("schemas", Set.of()),
           entry("journal", Set.of("storage", "storage-io")),
           entry("embedded", Set.of("storage", "storage-io")),
+          entry("persistence", Set.of("streams")),
           entry(
               "actors",
               Set.of("api", "security", "consensus", "storage", "storage-io", "transport")),
@@ -208,7 +209,7 @@ final class ArchitectureTest {
 
   @Test
   void coresStorageAndTheApiAreFreeOfPekko() {
-    onlyUsedBy("org.apache.pekko..", "journal", "actors", "streams", "client");
+    onlyUsedBy("org.apache.pekko..", "journal", "actors", "streams", "client", "persistence");
   }
 
   /// As a stream, because an ArchUnit rule takes seconds to describe every dependency.

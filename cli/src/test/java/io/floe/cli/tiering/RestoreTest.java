@@ -2,6 +2,7 @@ package io.floe.cli.tiering;
 
 import static io.floe.cli.tiering.TieredNode.eventually;
 import static io.floe.cli.tiering.TieredNode.numbers;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,15 +12,23 @@ import io.floe.api.Caller;
 import io.floe.api.admin.AdminResult;
 import io.floe.api.admin.TieringAdmin;
 import io.floe.model.FileTrees;
+import io.floe.model.PartitionId;
 import io.floe.model.TopicId;
+import io.floe.model.keys.KeyPage;
+import io.floe.model.keys.KeyQuery;
+import io.floe.model.keys.Versions;
 import io.floe.model.metadata.RecoveryReport;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -122,6 +131,54 @@ final class RestoreTest {
       assertThat(adminOf(original).retire(Caller.NODE, drillId, false).toCompletableFuture().join())
           .isEqualTo(AdminResult.DONE);
       eventually("the sweep of both clusters' objects", () -> original.objects(topic).isEmpty());
+    }
+  }
+
+  private static void sendVersion(TieredNode node, int version) throws Exception {
+    try (KafkaProducer<String, String> producer = node.producer(Map.of())) {
+      ProducerRecord<String, String> record = new ProducerRecord<>("ledger", "k", "x".repeat(400));
+      record.headers().add(Versions.VERSION, Integer.toString(version).getBytes(UTF_8));
+      producer.send(record).get();
+    }
+  }
+
+  @Test
+  void aRestoredVersionedTopicContinuesItsEvictedHistories() throws Exception {
+    try (TieredNode original = new TieredNode(store);
+        TieredNode restored = new TieredNode(store)) {
+      original.start(1);
+      original.create("ledger", "floe.keys", "versioned");
+      for (int version = 1; version <= 8; version++) {
+        sendVersion(original, version);
+      }
+      original.awaitEvicted("ledger");
+      assertThatThrownBy(
+              () ->
+                  original.alter(
+                      "ledger",
+                      "remote.storage.enable",
+                      "false",
+                      "remote.log.delete.on.disable",
+                      "true"))
+          .hasMessageContaining("it must stay tiered");
+      original.awaitPoint();
+      original.stop(1);
+      restore(restored, null, false);
+      restored.start(1);
+
+      PartitionId id = new PartitionId(restored.metadata().topic("ledger").id(), 0);
+      Function<KeyQuery, KeyPage> read =
+          query ->
+              restored.node(1).log().readKey(Caller.NODE, id, query).toCompletableFuture().join();
+      assertThatThrownBy(() -> sendVersion(restored, 1)).hasMessageContaining("is at version 8");
+      assertThat(read.apply(KeyQuery.latest(new byte[1])).nextOffset())
+          .as("the end, before the restore's gap")
+          .isEqualTo(8);
+      sendVersion(restored, 9);
+      assertThat(
+              read.apply(KeyQuery.history("k".getBytes(UTF_8), 0, 0, 100))
+                  .map((record, _) -> Versions.of(record)))
+          .isEqualTo(LongStream.rangeClosed(1, 9).boxed().toList());
     }
   }
 
