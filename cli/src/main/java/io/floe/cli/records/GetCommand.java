@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
     description = "Print the latest record of a key, or its history. The topic needs floe.keys.",
     footer = {
       "",
-      "The exit code is 1 if the key has no record, or if its latest one is a tombstone",
-      "and only the value was asked for.",
+      "The exit code is 1 if the key has no record, or if its latest one is a",
+      "tombstone and only the value was asked for.",
       "",
       "Examples:",
       "  floe topic alter orders -c floe.keys=indexed",

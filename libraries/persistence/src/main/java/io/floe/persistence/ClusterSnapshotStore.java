@@ -11,7 +11,6 @@ import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.persistence.snapshot.japi.SnapshotStore;
-import org.jspecify.annotations.Nullable;
 import scala.concurrent.Future;
 
 /// A Pekko Persistence snapshot store on a Floe cluster, plugin id `floe.cluster-snapshot-store`.
@@ -72,7 +71,7 @@ public final class ClusterSnapshotStore extends SnapshotStore {
   }
 
   @Override
-  public Future<@Nullable Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
+  public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
     String persistenceId = metadata.persistenceId();
     List<Header> headers =
         List.of(
@@ -103,7 +102,7 @@ public final class ClusterSnapshotStore extends SnapshotStore {
 
   /// A timestamp of 0 stands for any.
   @Override
-  public Future<@Nullable Void> doDeleteAsync(SnapshotMetadata wanted) {
+  public Future<Void> doDeleteAsync(SnapshotMetadata wanted) {
     return delete(
         wanted.persistenceId(),
         stored ->
@@ -112,12 +111,11 @@ public final class ClusterSnapshotStore extends SnapshotStore {
   }
 
   @Override
-  public Future<@Nullable Void> doDeleteAsync(
-      String persistenceId, SnapshotSelectionCriteria criteria) {
+  public Future<Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
     return delete(persistenceId, criteria::matches);
   }
 
-  private Future<@Nullable Void> delete(String persistenceId, Predicate<SnapshotMetadata> matches) {
+  private Future<Void> delete(String persistenceId, Predicate<SnapshotMetadata> matches) {
     return ScalaFutures.of(
         client.snapshots.update(
             PREFIX + persistenceId,

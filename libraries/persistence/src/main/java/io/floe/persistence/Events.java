@@ -8,7 +8,6 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
-import org.jspecify.annotations.Nullable;
 
 /// The events of entities: each is a key of the topic of events, and its sequence numbers are the
 /// versions.
@@ -40,7 +39,7 @@ final class Events {
   }
 
   /// The mark never passes the last event, or it would hide later ones.
-  CompletionStage<@Nullable Void> deleteTo(String persistenceId, long sequenceNr) {
+  CompletionStage<Void> deleteTo(String persistenceId, long sequenceNr) {
     return highest(persistenceId)
         .thenCompose(
             highest -> {

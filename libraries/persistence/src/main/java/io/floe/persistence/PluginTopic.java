@@ -72,14 +72,14 @@ final class PluginTopic {
   ///
   /// @param change gets the key's record, unless it has none or a tombstone; returns null to leave
   ///   it
-  CompletionStage<@Nullable Void> update(
+  CompletionStage<Void> update(
       String key, Function<Optional<KeyedRecord<String, byte[]>>, @Nullable Content> change) {
     return latest(key)
         .thenCompose(
             found -> {
               Content next = change.apply(found.filter(record -> record.value() != null));
               if (next == null) {
-                return CompletableFuture.completedStage(null);
+                return CompletableFuture.allOf();
               }
               KeyWrite<String, byte[]> write =
                   KeyWrite.of(key, found.map(KeyedRecord::version).orElse(0L), next.value())
@@ -88,7 +88,7 @@ final class PluginTopic {
                   .thenCompose(
                       result ->
                           result instanceof KeyAppend.Stored
-                              ? CompletableFuture.completedStage(null)
+                              ? CompletableFuture.allOf()
                               : update(key, change));
             });
   }

@@ -13,7 +13,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 /// A versioned topic, from format version 21 on. The line `keys` of a [Fixture] stands for it.
 final class KeyContents {
   static final String LINE = "keys";
-  static final String TOPIC = "ledger";
+  static final String TOPIC = "versioned-keys";
 
   private KeyContents() {}
 

@@ -55,7 +55,7 @@ public final class EntityKeys {
     }
     byte[] key =
         latest(entity)
-            .map(record -> record.value())
+            .flatMap(record -> Optional.ofNullable(record.value()))
             .orElseThrow(() -> new IllegalStateException(entity + " is erased"));
     byte[] nonce = random(NONCE_BYTES);
     byte[] sealed = cipher(Cipher.ENCRYPT_MODE, key, nonce).doFinal(text.getBytes(UTF_8));
@@ -64,7 +64,7 @@ public final class EntityKeys {
 
   /// Empty once the entity is erased.
   public Optional<String> decrypt(String entity, byte[] data) throws GeneralSecurityException {
-    byte[] key = latest(entity).map(record -> record.value()).orElse(null);
+    byte[] key = latest(entity).flatMap(record -> Optional.ofNullable(record.value())).orElse(null);
     return key == null
         ? Optional.empty()
         : Optional.of(

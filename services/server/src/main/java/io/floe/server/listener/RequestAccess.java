@@ -55,7 +55,6 @@ final class RequestAccess {
       case Request.Produce produce -> need(AclOperation.WRITE, produce.partition());
       case Request.Fetch fetch -> need(AclOperation.READ, fetch.partition());
       case Request.Await await -> need(AclOperation.READ, await.partition());
-
       case Request.Locate locate -> need(AclOperation.DESCRIBE, locate.partition());
       case Request.ReadKey read -> need(AclOperation.READ, read.partition());
       case Request.DescribeKeys describe -> need(AclOperation.DESCRIBE, describe.partition());
