@@ -229,7 +229,8 @@ final class KeysTest {
       join(inside.append("k", 0, "v"));
       own.running().stream().filter(node -> node != leader).forEach(own::stop);
 
-      Keys<String, String> brief = inside.withTimeout(Duration.ofSeconds(1));
+      // Longer than the leader waits for a confirmation.
+      Keys<String, String> brief = inside.withTimeout(Duration.ofSeconds(5));
       for (CompletionStage<?> call : List.of(brief.latest("k"), brief.append("k", 0, "stale"))) {
         assertThatThrownBy(() -> join(call)).hasCauseInstanceOf(KeysException.class);
       }
