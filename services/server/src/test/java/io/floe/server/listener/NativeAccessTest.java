@@ -163,7 +163,9 @@ final class NativeAccessTest {
     try (RawClient client = connect(2)) {
       for (Request request :
           guarded().stream()
-              .filter(each -> !each.needsTransactions() && !each.needsShareGroups())
+              .filter(
+                  each ->
+                      !each.needsTransactions() && !each.needsShareGroups() && !each.needsKeys())
               .toList()) {
         assertThat(client.ask(request))
             .isNotInstanceOf(Reply.Denied.class)

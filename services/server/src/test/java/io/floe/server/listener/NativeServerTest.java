@@ -181,7 +181,7 @@ final class NativeServerTest {
       assertThat(raw.receive().reply())
           .isEqualTo(
               new Reply.Failed(
-                  true, "no common version: the client speaks 9 to 12, this node 2 to 7"));
+                  true, "no common version: the client speaks 9 to 12, this node 2 to 8"));
       assertThat(raw.isClosedByNode()).isTrue();
     }
     try (Raw raw = new Raw(serving)) {

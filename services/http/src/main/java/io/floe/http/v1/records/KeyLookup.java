@@ -60,9 +60,6 @@ final class KeyLookup {
     this.call = call;
     topic = call.topic();
     layout = KeyLayout.of(topic);
-    if (!layout.hasIndex()) {
-      throw new Problem(409, "not-readable-by-key", KeyLayout.noIndex(topic.name()));
-    }
     key = key(call);
     int named = (int) call.queryNumber("partition", 0, layout.partitions() - 1, -1);
     partitions = named < 0 ? layout.partitionsOf(key) : List.of(named);

@@ -28,17 +28,17 @@ final class KeyRightsTest {
         .contains("version-conflict", "is at version 1");
     assertThat(
             teller
-                .send("GET", "/v1/topics/vault/key-index", null)
+                .get("/v1/topics/vault/key-index")
                 .json(200)
                 .at("/partitions/0/conflicts")
                 .asInt())
         .isOne();
-    teller.send("GET", "/v1/topics/vault/keys?key=k", null).json(403);
+    teller.get("/v1/topics/vault/keys?key=k").json(403);
 
     CLUSTER.allow("teller", "read", "topic", "vault", "*");
     assertThat(
             teller
-                .send("GET", "/v1/topics/vault/keys?key=k&decode=true", null)
+                .get("/v1/topics/vault/keys?key=k&decode=true")
                 .json(200)
                 .at("/items/0/version")
                 .asInt())
