@@ -2,7 +2,6 @@ package io.floe.gateway.kafka.produce;
 
 import io.floe.api.limits.Limit;
 import io.floe.api.log.Admission;
-import io.floe.api.log.AppendResult;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.RackTraffic;
@@ -16,7 +15,6 @@ import io.floe.gateway.kafka.protocol.LeaderWaits;
 import io.floe.gateway.kafka.protocol.NearbyLeaders;
 import io.floe.gateway.kafka.protocol.Partitions;
 import io.floe.gateway.kafka.protocol.Partitions.Lookup;
-import io.floe.gateway.kafka.protocol.Topology;
 import io.floe.gateway.kafka.protocol.TransactionErrors;
 import io.floe.gateway.kafka.protocol.Vacancy;
 import io.floe.gateway.network.Answer;
@@ -30,13 +28,10 @@ import io.floe.model.batch.BatchKind;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordValidation;
 import io.floe.model.metadata.FeatureLevel;
-import io.floe.model.metadata.KafkaEndpoint;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
-import io.floe.model.metadata.PartitionRecord;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.security.QuotaKind;
-import io.floe.model.transaction.TransactionError;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,20 +46,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
-import org.apache.kafka.common.message.ProduceResponseData.LeaderIdAndEpoch;
-import org.apache.kafka.common.message.ProduceResponseData.NodeEndpoint;
-import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
-import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ProduceRequest;
-import org.apache.kafka.common.requests.ProduceResponse;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,12 +74,6 @@ import org.slf4j.LoggerFactory;
 /// Thread-safety: [#produce] on network threads.
 public final class ProduceRequests {
   private static final Logger LOG = LoggerFactory.getLogger(ProduceRequests.class);
-
-  /// First version with topic ids instead of names.
-  private static final short TOPIC_ID_SINCE = 13;
-
-  /// First version with the leader's address beside "not leader" (KIP-951).
-  private static final short LEADER_HINT_SINCE = 10;
 
   private static final short ZSTD_SINCE = 7;
 
@@ -275,7 +257,7 @@ public final class ProduceRequests {
               pending.write,
               exchange.connectionNumber(),
               exchange::letGo,
-              result -> pending.finish(i, new Outcome.Answered(id, epoch, kind, result)));
+              result -> pending.finish(i, new ProduceOutcome.Answered(id, epoch, kind, result)));
         }
       }
     }
@@ -296,7 +278,7 @@ public final class ProduceRequests {
     return switch (checked) {
       case Admission.Unconfirmed unconfirmed -> {
         Errors error = KafkaErrors.of(unconfirmed.result().reason());
-        refuse(pending, i, served, batch, new Outcome.Failed(error, unconfirmed.message()));
+        refuse(pending, i, served, batch, new ProduceOutcome.Failed(error, unconfirmed.message()));
         yield null;
       }
       case Admission.Refused refused -> {
@@ -328,7 +310,11 @@ public final class ProduceRequests {
   }
 
   private static void refuse(
-      Pending pending, int i, ProduceTarget.Open served, ByteBuffer batch, Outcome.Failed failed) {
+      Pending pending,
+      int i,
+      ProduceTarget.Open served,
+      ByteBuffer batch,
+      ProduceOutcome.Failed failed) {
     BatchInfo first = firstToComeAgain(batch, failed.error());
     if (first == null) {
       pending.finish(i, failed);
@@ -337,7 +323,7 @@ public final class ProduceRequests {
     }
   }
 
-  private static Outcome.Failed failed(Admission.Refused refused) {
+  private static ProduceOutcome.Failed failed(Admission.Refused refused) {
     List<BatchIndexAndErrorMessage> records = new ArrayList<>();
     if (refused instanceof Admission.Invalid invalid) {
       for (RecordValidation.RecordError record : invalid.records()) {
@@ -347,7 +333,7 @@ public final class ProduceRequests {
                 .setBatchIndexErrorMessage(record.message()));
       }
     }
-    return new Outcome.Failed(KafkaErrors.of(refused), refused.message(), records, null);
+    return new ProduceOutcome.Failed(KafkaErrors.of(refused), refused.message(), records, null);
   }
 
   /// A refused batch with which a producer begins and which it sends again, whole or in parts; or
@@ -373,48 +359,13 @@ public final class ProduceRequests {
         BatchHeader.baseSequence(batch, position));
   }
 
-  /// One partition's part of a request.
-  private record Item(String topicName, Uuid topicId, PartitionProduceData part) {
-    int index() {
-      return part.index();
-    }
-
-    @Nullable BaseRecords records() {
-      return part.records();
-    }
-  }
-
-  /// What became of one part.
-  private sealed interface Outcome {
-
-    /// @param epoch the partition's leader epoch when the append began
-    record Answered(PartitionId partition, int epoch, BatchKind kind, AppendResult result)
-        implements Outcome {
-      boolean isNotWriter() {
-        return result instanceof AppendResult.Refused refused
-            && refused.reason() == AppendResult.Reason.NOT_WRITER;
-      }
-    }
-
-    record Failed(
-        Errors error,
-        @Nullable String message,
-        List<BatchIndexAndErrorMessage> recordErrors,
-        Lookup.@Nullable NotServed hint)
-        implements Outcome {
-      Failed(Errors error, @Nullable String message) {
-        this(error, message, List.of(), null);
-      }
-    }
-  }
-
   /// A request whose appends are under way. Results arrive from threads of the log in any order;
   /// whoever brings the last one, or the deadline, has it answered.
   private final class Pending {
     private final Call<ProduceRequest> call;
     private final @Nullable TransactionalWrite write;
-    private final List<Item> items = new ArrayList<>();
-    private final AtomicReferenceArray<@Nullable Outcome> outcomes;
+    private final List<ProduceItem> items = new ArrayList<>();
+    private final AtomicReferenceArray<@Nullable ProduceOutcome> outcomes;
 
     /// One more than there are parts, so that it is not finished before all were begun.
     private final AtomicInteger missing;
@@ -422,6 +373,7 @@ public final class ProduceRequests {
     private final Map<PartitionId, Integer> firstItems = new HashMap<>();
     private final Admission.Request entry;
     private final @Nullable String rack;
+    private final ProduceReply reply;
 
     Pending(Call<ProduceRequest> call) {
       this.call = call;
@@ -434,11 +386,12 @@ public final class ProduceRequests {
               : new TransactionalWrite(id, call.version() >= TransactionErrors.PRODUCE_ADDS_SINCE);
       for (TopicProduceData topic : call.request().data().topicData()) {
         for (PartitionProduceData partition : topic.partitionData()) {
-          items.add(new Item(topic.name(), topic.topicId(), partition));
+          items.add(new ProduceItem(topic.name(), topic.topicId(), partition));
         }
       }
       outcomes = new AtomicReferenceArray<>(items.size());
       missing = new AtomicInteger(items.size() + 1);
+      reply = new ProduceReply(log, partitions, nearbyLeaders, call, items, outcomes);
     }
 
     int size() {
@@ -446,7 +399,7 @@ public final class ProduceRequests {
     }
 
     boolean needsDecompression() {
-      for (Item item : items) {
+      for (ProduceItem item : items) {
         if (Admission.needsDecompression(bytes(item.records()))) {
           return true;
         }
@@ -455,18 +408,13 @@ public final class ProduceRequests {
     }
 
     ProduceTarget find(int i) {
-      Item item = items.get(i);
+      ProduceItem item = items.get(i);
       Lookup lookup =
-          call.version() >= TOPIC_ID_SINCE
+          call.version() >= ProduceItem.TOPIC_ID_SINCE
               ? partitions.find(call, item.topicId(), item.index())
               : partitions.find(call, item.topicName(), item.index());
-      return ProduceTarget.of(log, call, rack, lookup, state -> topic(state, item), item.index());
-    }
-
-    private @Nullable TopicRecord topic(MetadataState state, Item item) {
-      return call.version() >= TOPIC_ID_SINCE
-          ? state.topic(Topology.topicId(item.topicId()))
-          : state.topic(item.topicName());
+      return ProduceTarget.of(
+          log, call, rack, lookup, state -> item.topicIn(state, call.version()), item.index());
     }
 
     /// The writer counts what is relayed.
@@ -494,14 +442,14 @@ public final class ProduceRequests {
     }
 
     void fail(int i, Errors error, @Nullable String message) {
-      finish(i, new Outcome.Failed(error, message));
+      finish(i, new ProduceOutcome.Failed(error, message));
     }
 
     void fail(int i, Lookup.NotServed not) {
-      finish(i, new Outcome.Failed(not.error(), not.error().message(), List.of(), not));
+      finish(i, new ProduceOutcome.Failed(not.error(), not.error().message(), List.of(), not));
     }
 
-    void finish(int i, Outcome outcome) {
+    void finish(int i, ProduceOutcome outcome) {
       outcomes.set(i, outcome);
       countDown();
     }
@@ -515,8 +463,8 @@ public final class ProduceRequests {
           System.nanoTime() + timeoutNanos,
           call.request().acks() == 0
               // Without an answer nothing behind it on the connection gets one.
-              ? () -> call.exchange().answer(silenceOrHangup())
-              : () -> call.answerInTurn(this::response));
+              ? () -> call.exchange().answer(reply.silenceOrHangup())
+              : () -> call.answerInTurn(reply::response));
       countDown();
     }
 
@@ -528,12 +476,12 @@ public final class ProduceRequests {
 
     private void respond() {
       if (call.request().acks() == 0) {
-        call.exchange().answer(silenceOrHangup());
+        call.exchange().answer(reply.silenceOrHangup());
         return;
       }
       List<Vacancy> vacancies = new ArrayList<>(0);
       for (int i = 0; i < size(); i++) {
-        if (outcomes.get(i) instanceof Outcome.Answered answered && answered.isNotWriter()) {
+        if (outcomes.get(i) instanceof ProduceOutcome.Answered answered && answered.isNotWriter()) {
           vacancies.add(new Vacancy(answered.partition(), answered.epoch()));
         }
       }
@@ -555,7 +503,7 @@ public final class ProduceRequests {
     private void answerWhenLeadersKnow() {
       Set<NodeId> leaders = leadersElsewhere();
       if (leaders.isEmpty()) {
-        call.answerInTurn(this::response);
+        call.answerInTurn(reply::response);
         return;
       }
       CompletableFuture<?>[] shown =
@@ -564,7 +512,7 @@ public final class ProduceRequests {
               .toArray(CompletableFuture[]::new);
       call.whenComplete(
           CompletableFuture.allOf(shown).orTimeout(HAND_OVER_MILLIS, TimeUnit.MILLISECONDS),
-          (_, _) -> call.answerInTurn(this::response));
+          (_, _) -> call.answerInTurn(reply::response));
     }
 
     /// Whom the answer sends the producer to. Right after a hand-over that node may not know of it
@@ -575,8 +523,8 @@ public final class ProduceRequests {
       for (int i = 0; i < size(); i++) {
         Lookup.NotServed hint =
             switch (outcomes.get(i)) {
-              case Outcome.Failed failed -> failed.hint();
-              case Outcome.Answered answered when answered.isNotWriter() ->
+              case ProduceOutcome.Failed failed -> failed.hint();
+              case ProduceOutcome.Answered answered when answered.isNotWriter() ->
                   partitions.notLeader(state, answered.partition());
               case null, default -> null;
             };
@@ -585,126 +533,6 @@ public final class ProduceRequests {
         }
       }
       return leaders;
-    }
-
-    /// Nobody reads an answer; a failure is told by closing, so that the producer looks up the
-    /// metadata again. What is not known yet is no failure.
-    private Answer silenceOrHangup() {
-      for (int i = 0; i < size(); i++) {
-        if (outcomes.get(i) == null) {
-          continue;
-        }
-        PartitionProduceResponse response = response(i, new ProduceResponseData());
-        if (response.errorCode() != Errors.NONE.code()) {
-          Errors error = Errors.forCode(response.errorCode());
-          return new Answer.Hangup(
-              error.name(), "produce with acks=0 failed: " + error + " " + response.errorMessage());
-        }
-      }
-      return new Answer.Silence();
-    }
-
-    private ProduceResponse response() {
-      ProduceResponseData data = new ProduceResponseData();
-      int i = 0;
-      for (TopicProduceData topic : call.request().data().topicData()) {
-        TopicProduceResponse answered =
-            new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
-        for (int end = i + topic.partitionData().size(); i < end; i++) {
-          answered.partitionResponses().add(response(i, data));
-        }
-        data.responses().add(answered);
-      }
-      return new ProduceResponse(data);
-    }
-
-    private PartitionProduceResponse response(int i, ProduceResponseData data) {
-      PartitionProduceResponse response =
-          new PartitionProduceResponse()
-              .setIndex(items.get(i).index())
-              .setBaseOffset(ProduceResponse.INVALID_OFFSET)
-              .setErrorMessage(null);
-      switch (outcomes.get(i)) {
-        case null ->
-            response
-                .setErrorCode(Errors.REQUEST_TIMED_OUT.code())
-                .setErrorMessage("not acknowledged in time; it may still be written");
-        case Outcome.Failed failed -> {
-          response
-              .setErrorCode(failed.error().code())
-              .setErrorMessage(failed.message())
-              .setRecordErrors(failed.recordErrors());
-          if (failed.hint() != null) {
-            hint(items.get(i), response, data, failed.hint());
-          }
-        }
-        case Outcome.Answered answered -> fill(items.get(i), response, data, answered);
-      }
-      return response;
-    }
-
-    private void fill(
-        Item item,
-        PartitionProduceResponse response,
-        ProduceResponseData data,
-        Outcome.Answered answered) {
-      switch (answered.result()) {
-        case AppendResult.Acked acked ->
-            response
-                .setErrorCode(KafkaErrors.of(acked).code())
-                .setBaseOffset(acked.baseOffset())
-                .setLogAppendTimeMs(acked.logAppendTime())
-                .setLogStartOffset(acked.logStartOffset());
-        case AppendResult.Unknown unknown ->
-            response
-                .setErrorCode(KafkaErrors.ofUnknownOutcome().code())
-                .setErrorMessage(unknown.message());
-        case AppendResult.Refused refused -> {
-          TransactionError unverified = refused.transactionError();
-          Errors error =
-              unverified == null || answered.kind() == BatchKind.PLAIN
-                  ? KafkaErrors.of(refused.reason())
-                  : TransactionErrors.inProduce(unverified, call.version());
-          if (error == Errors.UNKNOWN_TOPIC_OR_PARTITION && call.version() >= TOPIC_ID_SINCE) {
-            error = Errors.UNKNOWN_TOPIC_ID;
-          }
-          response.setErrorCode(error.code()).setErrorMessage(refused.message());
-          if (error == Errors.NOT_LEADER_OR_FOLLOWER) {
-            hint(item, response, data, partitions.notLeader(log.metadata(), answered.partition()));
-          }
-        }
-      }
-    }
-
-    private void hint(
-        Item item,
-        PartitionProduceResponse response,
-        ProduceResponseData data,
-        Lookup.NotServed not) {
-      NodeRecord leader = not.leader();
-      if (leader == null || call.version() < LEADER_HINT_SINCE) {
-        return;
-      }
-      MetadataState state = log.metadata();
-      TopicRecord topic = topic(state, item);
-      PartitionRecord partition = topic == null ? null : topic.partition(item.index());
-      if (topic != null && partition != null) {
-        leader = nearbyLeaders.of(call, state, topic, partition, leader);
-      }
-      response.setCurrentLeader(
-          new LeaderIdAndEpoch()
-              .setLeaderId(leader.id().value())
-              .setLeaderEpoch(not.leaderEpoch()));
-      KafkaEndpoint endpoint = leader.kafkaEndpoint(call.listener());
-      if (endpoint != null && data.nodeEndpoints().find(leader.id().value()) == null) {
-        data.nodeEndpoints()
-            .add(
-                new NodeEndpoint()
-                    .setNodeId(leader.id().value())
-                    .setHost(endpoint.host())
-                    .setPort(endpoint.port())
-                    .setRack(leader.rack()));
-      }
     }
   }
 }
