@@ -10,6 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Builds one batch of dead letters that its topic takes, with the headers of KIP-1191. A letter
@@ -21,6 +24,13 @@ final class DeadLetterBatch {
   private static final int COPIES_BYTES_MAX = 1 << 20;
 
   private static final String PREFIX = "__dlq.errors.";
+
+  /// The headers that this class writes. An application may use others with the same prefix.
+  private static final Set<String> OWN_HEADERS =
+      Stream.of("topic", "partition", "offset", "group", "delivery.count", "message", "tombstone")
+          .map(name -> PREFIX + name)
+          .collect(Collectors.toUnmodifiableSet());
+
   // Kafka's texts, which consumers of the topic may match.
   private static final String REJECTED = "Offset rejected by client.";
   private static final String EXHAUSTED = "Offset delivery count exceeded the threshold.";
@@ -85,7 +95,7 @@ final class DeadLetterBatch {
     List<RecordHeader> headers =
         record.headers().stream()
             // Those of an earlier letter would contradict this one's.
-            .filter(header -> !header.key().startsWith(PREFIX))
+            .filter(header -> !OWN_HEADERS.contains(header.key()))
             .map(header -> new RecordHeader(header.key(), copyOf(header.value())))
             .toList();
     copies.add(

@@ -292,13 +292,17 @@ final class DeadLettersTest {
     try (QueueNode node = new QueueNode("", TOPIC, "dlq.t", COPY, "true")) {
       createTopic(node);
       node.records.fillOne(
-          "a", "again", List.of(new RecordHeader("__dlq.errors.offset", UTF_8.encode("77"))));
+          "a",
+          "again",
+          List.of(
+              new RecordHeader("__dlq.errors.offset", UTF_8.encode("77")),
+              new RecordHeader("__dlq.errors.reason", UTF_8.encode("mine"))));
       rejectAll(node, 1);
       awaitFinished(node, 1);
       assertThat(letters(node, "dlq.t"))
           .singleElement()
           .asString()
-          .contains(" offset:0 ")
+          .contains(" reason:mine ", " offset:0 ")
           .doesNotContain("77");
     }
   }
