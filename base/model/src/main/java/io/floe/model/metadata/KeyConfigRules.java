@@ -34,7 +34,7 @@ public final class KeyConfigRules {
   }
 
   /// Why these settings do not suit the topic's other settings, or null.
-  static @Nullable String combinationProblem(TopicRecord topic) {
+  public static @Nullable String combinationProblem(TopicRecord topic) {
     if (KeyConfigs.hasSlices(topic) && !KeyConfigs.isVersioned(topic)) {
       return "floe.keys.partitioner is only for a topic with floe.keys=versioned";
     }

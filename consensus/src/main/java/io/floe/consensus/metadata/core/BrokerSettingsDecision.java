@@ -11,6 +11,7 @@ import io.floe.model.NodeId;
 import io.floe.model.metadata.BrokerSettingRules;
 import io.floe.model.metadata.BrokerSettings;
 import io.floe.model.metadata.FeatureLevel;
+import io.floe.model.metadata.KeyConfigRules;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metadata.TableConfigRules;
@@ -135,7 +136,7 @@ final class BrokerSettingsDecision {
           next = given == null ? next.minus(synonym.name()) : next.plus(synonym.name(), given);
         }
         if (!next.equals(inForce)
-            && suitsTables(state, declared.withFileDefaults(next).topicDefaults())) {
+            && suitsTopics(state, declared.withFileDefaults(next).topicDefaults())) {
           inForce = next;
         }
       }
@@ -143,11 +144,15 @@ final class BrokerSettingsDecision {
     return inForce;
   }
 
-  /// A refusal would keep the node from starting, so a default that a table cannot have only waits.
-  private static boolean suitsTables(MetadataState state, PSortedMap<String, String> defaults) {
+  /// A refusal would keep the node from starting, so a default that a table or a key index cannot
+  /// have only waits.
+  private static boolean suitsTopics(MetadataState state, PSortedMap<String, String> defaults) {
     return state.topics().stream()
+        .map(topic -> topic.withDefaults(defaults))
         .allMatch(
-            topic -> TableConfigRules.combinationProblem(topic.withDefaults(defaults)) == null);
+            topic ->
+                TableConfigRules.combinationProblem(topic) == null
+                    && KeyConfigRules.combinationProblem(topic) == null);
   }
 
   private static boolean isLongerRetention(TopicConfig config, String value, String present) {

@@ -218,6 +218,15 @@ final class TableCommandsTest {
   }
 
   @Test
+  void anIndexedTopicDoesNotInheritWrittenFromAFileEither() {
+    log.accept(RaiseFeatureLevel.supportedByAll(log.state, FeatureLevel.HIGHEST));
+    log.accept(alter("floe.durability=synced"));
+    log.accept(create("users", 1, "floe.keys=indexed"));
+    log.accept(file("floe.durability=written;log.retention.ms=5"));
+    assertThat(log.state.topicDefaults()).containsOnlyKeys("retention.ms");
+  }
+
+  @Test
   void tablesAndCatalogsHaveNoDefault() {
     refuse(setDefault("floe.table", "append"), "for each topic");
     refuse(file("floe.table.catalog=lake"), "for each topic");
