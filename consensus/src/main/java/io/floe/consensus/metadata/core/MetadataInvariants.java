@@ -185,7 +185,7 @@ public final class MetadataInvariants {
     for (NodeRecord node : before.nodes()) {
       // A node goes only when nothing is left of it.
       check(
-          after.node(node.id()) != null || !MetadataMachine.holdsAnything(after, node.id()),
+          after.node(node.id()) != null || !NodeDecision.holdsAnything(after, node.id()),
           IN_STEP,
           node);
     }
