@@ -215,7 +215,7 @@ public final class NodeStartup {
   /// The declaration of the topic defaults if it is due, or null.
   private @Nullable MetadataCommand declaration(NodeRecord self) {
     TreeMap<String, String> known = new TreeMap<>(topicDefaults);
-    known.keySet().removeIf(this::isTooNew);
+    known.keySet().removeIf(name -> levelProblem(name) != null);
     int postponed = topicDefaults.size() - known.size();
     hasDeclared &= postponed >= postponedDefaults;
     postponedDefaults = postponed;
@@ -230,8 +230,14 @@ public final class NodeStartup {
     return hasDeclared ? null : declare;
   }
 
-  private boolean isTooNew(String name) {
-    return BrokerSettingRules.isTooNew(metadata.featureLevel(), name);
+  /// Why a default must wait for a higher feature level, or null. The configuration was checked at
+  /// the highest level, so a value can be refused here only because of the cluster's level.
+  private @Nullable String levelProblem(String name) {
+    FeatureLevel level = metadata.featureLevel();
+    String problem = level.problem(BrokerSettingRules.levelOfName(name), "the default " + name);
+    return problem != null || !level.isAtLeast(DEFAULTS_LEVEL)
+        ? problem
+        : BrokerSettingRules.valueProblem(level, name, topicDefaults.getOrDefault(name, ""));
   }
 
   private void declare(Store store, NodeRecord self) {
@@ -240,12 +246,9 @@ public final class NodeStartup {
       effects.report(problem + "; until then topics keep the built-in defaults");
     }
     for (String name : topicDefaults.keySet()) {
-      if (isTooNew(name)) {
-        effects.report(
-            String.valueOf(
-                metadata
-                    .featureLevel()
-                    .problem(BrokerSettingRules.levelOfName(name), "the default " + name)));
+      String ofDefault = levelProblem(name);
+      if (ofDefault != null) {
+        effects.report(ofDefault);
       }
     }
     MetadataCommand declaration = declaration(self);

@@ -365,7 +365,7 @@ class NodeStartupTest implements NodeStartup.Effects {
       defaults.put(TopicDefaultNames.brokerName(config), config.defaultValue());
     }
     startup = new NodeStartup(NodeRules.SAFE, defaults, this);
-    commit(new MetadataCommand.FoundCluster("c", FeatureLevel.MIRRORS));
+    commit(new MetadataCommand.FoundCluster("c", FeatureLevel.COMPACTION));
     recover("c");
     startup.opened(node(2, 1));
     answerAll();
