@@ -29,6 +29,9 @@ public final class ClockHealth implements FindingSource, MetricSource {
   /// The nodes of a cluster do not start at the same moment.
   static final long UNKNOWN_MILLIS_MAX = 30_000;
 
+  /// A smaller error harms no release, so it leaves the doctor's exit code as it is.
+  private static final long HARMLESS_MILLIS_MAX = 60_000;
+
   private final NodeClock clock;
   private Set<String> loggedKinds = Set.of();
 
@@ -78,7 +81,7 @@ public final class ClockHealth implements FindingSource, MetricSource {
     if (Math.abs(offMillis) > TOLERANCE_MILLIS) {
       findings.add(
           finding(
-              Severity.WARN,
+              severity(offMillis),
               "CLOCK_OFF",
               "the clock is "
                   + span(offMillis)
@@ -90,7 +93,7 @@ public final class ClockHealth implements FindingSource, MetricSource {
     if (upper - lower > TOLERANCE_MILLIS) {
       findings.add(
           finding(
-              Severity.WARN,
+              severity(upper - lower),
               "CLOCKS_DISAGREE",
               "no majority of the clocks agrees: node %s is %s ahead of node %s, as measured"
                   .formatted(view.upper().node(), span(upper - lower), view.lower().node()),
@@ -108,6 +111,10 @@ public final class ClockHealth implements FindingSource, MetricSource {
                   + names(view.leftOut())
                   + "; until then a wrong clock can delete records early"));
     }
+  }
+
+  private static Severity severity(long errorMillis) {
+    return Math.abs(errorMillis) > HARMLESS_MILLIS_MAX ? Severity.WARN : Severity.INFO;
   }
 
   /// Logs each kind of finding when it appears, and when it ends.

@@ -75,8 +75,10 @@ public final class ImpairmentWatch implements FindingSource {
       @Nullable Impairment impairment, Map<NodeId, StalledLinks.Stall> stalls) {
     List<Finding> findings = new ArrayList<>();
     if (impairment != null) {
+      // A cluster with one slower machine works, and may stay so.
       findings.add(
-          warning(
+          finding(
+              impairment instanceof Impairment.Stalls ? Severity.WARN : Severity.INFO,
               "NODE_IMPAIRED",
               cause(impairment),
               "the node gives up its leaders until it has recovered for a minute or more; "
@@ -94,7 +96,8 @@ public final class ImpairmentWatch implements FindingSource {
                 .map(NodeId::toString)
                 .collect(Collectors.joining(", ", peers.size() == 1 ? "node " : "nodes ", ""));
         findings.add(
-            warning(
+            finding(
+                Severity.WARN,
                 "REPLICATION_STALLED",
                 "replication " + (isOutbound ? "to " : "from ") + nodes + " has stalled",
                 "heartbeats arrive and records do not; " + NETWORK_ADVICE));
@@ -128,7 +131,7 @@ public final class ImpairmentWatch implements FindingSource {
     return String.format(Locale.ROOT, "%.1f ms", nanos / 1e6);
   }
 
-  private static Finding warning(String kind, String what, String advice) {
-    return new Finding(Severity.WARN, kind, List.of(), 0, List.of(), what, advice);
+  private static Finding finding(Severity severity, String kind, String what, String advice) {
+    return new Finding(severity, kind, List.of(), 0, List.of(), what, advice);
   }
 }

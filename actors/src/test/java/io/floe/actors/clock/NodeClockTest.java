@@ -3,6 +3,7 @@ package io.floe.actors.clock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.floe.api.admin.ClusterHealth.Severity;
 import io.floe.api.peer.PeerRpc;
 import io.floe.api.peer.PeerRpcException;
 import io.floe.api.peer.PeerService;
@@ -99,6 +100,25 @@ final class NodeClockTest {
         .containsExactly(
             "CLOCKS_DISAGREE: no majority of the clocks agrees: node 1 is 5 seconds ahead of node 2,"
                 + " as measured");
+  }
+
+  @Test
+  void onlyAnErrorOfOverAMinuteMakesTheClusterUnhealthy() {
+    NodeClock one = start(1, 2, 0);
+    var _ = start(2, 2, -59_000);
+    assertThat(severities(one)).containsExactly(Severity.INFO);
+    var _ = start(2, 2, -61_000);
+    assertThat(severities(start(1, 2, 0))).containsExactly(Severity.WARN);
+
+    var _ = start(1, 3, 0);
+    var _ = start(2, 3, 0);
+    assertThat(severities(start(3, 3, -59_000))).containsExactly(Severity.INFO);
+    assertThat(severities(start(3, 3, -61_000))).containsExactly(Severity.WARN);
+  }
+
+  private static List<Severity> severities(NodeClock clock) {
+    clock.compare();
+    return new ClockHealth(clock).findings().stream().map(each -> each.severity()).toList();
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.floe.actors.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.floe.api.admin.ClusterHealth.Severity;
 import io.floe.consensus.node.Impairment;
 import io.floe.consensus.node.SpeedReport;
 import io.floe.consensus.node.StalledLinks.Stall;
@@ -37,6 +38,16 @@ class ImpairmentWatchTest {
     slow.synced().record(40_000_000);
     assertThat(meter.read(disks(150))).isEqualTo(new CommitMeter.Reading(32_000_000, 100));
     assertThat(meter.read(disks(150))).isEqualTo(new CommitMeter.Reading(SpeedReport.UNKNOWN, 0));
+  }
+
+  @Test
+  void aSlowNodeLeavesTheClusterHealthyAndStalledLinksDoNot() {
+    assertThat(ImpairmentWatch.findings(new Impairment.SlowDisk(32_000_000, 1_500_000), Map.of()))
+        .extracting(finding -> finding.severity())
+        .containsExactly(Severity.INFO);
+    assertThat(ImpairmentWatch.findings(new Impairment.Stalls(2), Map.of()))
+        .extracting(finding -> finding.severity())
+        .containsExactly(Severity.WARN);
   }
 
   @Test

@@ -17,6 +17,7 @@ import io.floe.cli.output.StandardOutput;
 import io.floe.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
@@ -48,6 +49,20 @@ import picocli.CommandLine.Spec;
     })
 public final class DoctorCommand implements Runnable {
   private static final int PARTITIONS_SHOWN = 5;
+
+  /// The kinds of INFO finding that the verdict of a healthy cluster mentions.
+  private static final List<Map.Entry<String, String>> CAVEATS =
+      List.of(
+          Map.entry(Finding.UNPROTECTED, "a security warning"),
+          Map.entry(Finding.LIMIT_REACHED, "requests that limits refused"),
+          Map.entry("SETTINGS_DIFFER", "settings that differ between nodes"),
+          Map.entry("VOTERS_IN_ONE_RACK", "too many voters in one rack"),
+          Map.entry("TABLE_MAY_DIFFER", "tables that may differ from their sources"),
+          Map.entry("CLOCK_OFF", "a clock that is off"),
+          Map.entry("CLOCKS_DISAGREE", "a clock that is off"),
+          Map.entry("NODE_IMPAIRED", "a slow node"),
+          Map.entry("LISTENER_SHARED", "addresses that clients may not reach"),
+          Map.entry("ADDRESS_LOOPBACK", "addresses that clients may not reach"));
 
   @Mixin HelpOption help = new HelpOption();
 
@@ -166,21 +181,11 @@ public final class DoctorCommand implements Runnable {
     if (health.isHealthy()) {
       List<String> kinds = health.findings().stream().map(Finding::kind).toList();
       StringJoiner except = new StringJoiner(" and ", ", except for ", "").setEmptyValue("");
-      if (kinds.contains(Finding.UNPROTECTED)) {
-        except.add("a security warning");
-      }
-      if (kinds.contains(Finding.LIMIT_REACHED)) {
-        except.add("requests that limits refused");
-      }
-      if (kinds.contains("SETTINGS_DIFFER")) {
-        except.add("settings that differ between nodes");
-      }
-      if (kinds.contains("VOTERS_IN_ONE_RACK")) {
-        except.add("too many voters in one rack");
-      }
-      if (kinds.contains("TABLE_MAY_DIFFER")) {
-        except.add("tables that may differ from their sources");
-      }
+      CAVEATS.stream()
+          .filter(caveat -> kinds.contains(caveat.getKey()))
+          .map(Map.Entry::getValue)
+          .distinct()
+          .forEach(except::add);
       return "healthy: all is well" + except;
     }
     return Stream.of(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.ClusterHealth.Finding;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class DoctorCommandTest {
@@ -51,6 +52,23 @@ final class DoctorCommandTest {
 
     assertThat(DoctorCommand.lines(new ClusterHealth(notes, List.of()), false).getFirst())
         .endsWith("except for settings that differ between nodes and too many voters in one rack");
+  }
+
+  @Test
+  void mentionsSlowNodesClocksAndAddressesOnceEach() {
+    List<Finding> notes =
+        Stream.of(
+                "NODE_IMPAIRED",
+                "CLOCK_OFF",
+                "CLOCKS_DISAGREE",
+                "LISTENER_SHARED",
+                "ADDRESS_LOOPBACK")
+            .map(kind -> finding("INFO", kind))
+            .toList();
+
+    assertThat(DoctorCommand.lines(new ClusterHealth(notes, List.of()), false).getFirst())
+        .endsWith(
+            "for a clock that is off and a slow node and addresses that clients may not reach");
   }
 
   @Test

@@ -85,13 +85,18 @@ final class AddressFindings {
 
   private static List<Finding> shared(
       Map<String, Set<NodeId>> owners, String audience, String settings) {
+    // Clients can use a node's own address, and may never use the shared one.
+    Set<NodeId> reachable = new TreeSet<>();
+    owners.values().stream().filter(nodes -> nodes.size() == 1).forEach(reachable::addAll);
     List<Finding> findings = new ArrayList<>();
     owners.forEach(
         (address, nodes) -> {
           if (nodes.size() > 1) {
             findings.add(
                 new Finding(
-                    Finding.Kind.ADDRESS_SHARED,
+                    reachable.containsAll(nodes)
+                        ? Finding.Kind.LISTENER_SHARED
+                        : Finding.Kind.ADDRESS_SHARED,
                     List.copyOf(nodes),
                     List.of(),
                     "%s advertise the same address to %s: %s"

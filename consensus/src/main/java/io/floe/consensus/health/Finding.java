@@ -59,10 +59,8 @@ public record Finding(
     LINK_BROKEN(Severity.WARN),
     /// Nodes would refuse each other's data keys.
     KEYS_DIFFER(Severity.WARN),
-    /// Running nodes advertise the same address.
+    /// Running nodes advertise the same address, and one of them has no other.
     ADDRESS_SHARED(Severity.WARN),
-    /// Only some nodes advertise a loopback address to clients.
-    ADDRESS_LOOPBACK(Severity.WARN),
     /// A node that is reachable does not report its status.
     NODE_SILENT(Severity.WARN),
     /// Segments have fewer replicas than the replication factor.
@@ -78,6 +76,10 @@ public record Finding(
     /// One of three or more racks has half of the voters. A rolling upgrade waits for a healthy
     /// cluster, and only upgraded nodes spread the voters, so this is no warning.
     VOTERS_IN_ONE_RACK(Severity.INFO),
+    /// Running nodes advertise the same address on a listener that clients may not use.
+    LISTENER_SHARED(Severity.INFO),
+    /// Only some nodes advertise a loopback address to clients.
+    ADDRESS_LOOPBACK(Severity.INFO),
     /// Nodes differ in a setting that must agree.
     SETTINGS_DIFFER(Severity.INFO),
     /// A node's configuration has other topic defaults than those in force.

@@ -231,13 +231,15 @@ class SurveyedDoctorTest {
     assertThat(only(Kind.ADDRESS_SHARED).what()).endsWith("to other nodes: host-1:7000");
     register(2, "host-2", "host-2", List.of());
     nativeAddresses.putAll(Map.of(node(0), "localhost:9192", node(1), "127.0.0.1:9192"));
-    assertThat(only(Kind.ADDRESS_SHARED).nodes()).containsExactly(node(0), node(1));
+    assertThat(only(Kind.LISTENER_SHARED).nodes()).containsExactly(node(0), node(1));
+    assertThat(only(Kind.LISTENER_SHARED).severity()).isEqualTo(Finding.Severity.INFO);
   }
 
   @Test
   void namesALoopbackAddressUnlessAllNodesAdvertiseOne() {
     register(1, "localhost", "host-1", List.of());
     assertThat(only(Kind.ADDRESS_LOOPBACK).nodes()).containsExactly(node(1));
+    assertThat(only(Kind.ADDRESS_LOOPBACK).severity()).isEqualTo(Finding.Severity.INFO);
     register(0, "127.0.0.2", "host-0", List.of());
     assertThat(only(Kind.ADDRESS_LOOPBACK).nodes()).containsExactly(node(0), node(1));
     register(2, "::1", "host-2", List.of());

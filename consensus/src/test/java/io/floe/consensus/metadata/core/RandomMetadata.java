@@ -180,7 +180,7 @@ final class RandomMetadata {
   private NodeId idleNode(MetadataState state) {
     return state.nodes().stream()
         .map(NodeRecord::id)
-        .filter(id -> !MetadataMachine.holdsAnything(state, id))
+        .filter(id -> !NodeDecision.holdsAnything(state, id))
         .findFirst()
         .orElse(new NodeId(random.nextInt(6)));
   }

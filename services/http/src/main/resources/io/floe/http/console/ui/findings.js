@@ -21,6 +21,7 @@ const TITLES = new Map([
   ['ONE_RACK', 'All replicas in one rack'],
   ['QUORUM_LOST', 'Metadata quorum lost'],
   ['ADDRESS_SHARED', 'Nodes advertise the same address'],
+  ['LISTENER_SHARED', 'Nodes advertise the same address on one listener'],
   ['ADDRESS_LOOPBACK', 'A node advertises a loopback address'],
   ['FACTOR_LOWERED', 'Fewer nodes than the replication factor'],
   ['TOPIC_DEFAULTS_DIFFER', 'Nodes have different topic defaults'],
