@@ -47,6 +47,7 @@ final class TableVerifyCommand implements Runnable {
         run = api.read(response, TableVerificationView.class);
       }
       terminal.clearProgress();
+      run.warnings().forEach(terminal::warn);
       finish(response, run);
     } finally {
       terminal.clearProgress();
@@ -55,8 +56,11 @@ final class TableVerifyCommand implements Runnable {
 
   private void finish(JsonNode response, TableVerificationView run) {
     if (run.hasState(State.EQUAL)) {
-      route.print(
-          response, () -> List.of("table " + table.name + " equals its topic: " + compared(run)));
+      String verdict =
+          run.warnings().isEmpty()
+              ? " equals its topic: "
+              : " equals its topic as far as it could be checked: ";
+      route.print(response, () -> List.of("table " + table.name + verdict + compared(run)));
     } else if (run.hasState(State.DIFFERENT)) {
       route.print(response, run::problems);
       throw new CommandFailure("table " + table.name + " differs from its topic");

@@ -6,8 +6,14 @@ import java.util.List;
 ///
 /// @param records those of the log that were compared so far
 /// @param problems the first differences, or why the run failed
+/// @param warnings what the run could not compare
 public record TableVerification(
-    String table, long run, State state, long records, List<String> problems) {
+    String table,
+    long run,
+    State state,
+    long records,
+    List<String> problems,
+    List<String> warnings) {
 
   /// The outcome so far.
   public enum State {

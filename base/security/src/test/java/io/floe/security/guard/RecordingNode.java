@@ -180,7 +180,8 @@ final class RecordingNode implements LogService, AutoCloseable {
     results.put("Tables.flush", table("orders"));
     results.put(
         "Tables.startVerification",
-        new TableVerification("orders", 1, TableVerification.State.RUNNING, 0, List.of()));
+        new TableVerification(
+            "orders", 1, TableVerification.State.RUNNING, 0, List.of(), List.of()));
   }
 
   private static TableStatus table(String name) {

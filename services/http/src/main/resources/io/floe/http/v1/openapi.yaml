@@ -4669,3 +4669,4 @@ components:
         state: {type: string, enum: [running, equal, different, failed]}
         records: {type: integer, format: int64, description: Those that were compared so far.}
         problems: {type: array, items: {type: string}, description: "The first differences, or why it failed."}
+        warnings: {type: array, items: {type: string}, description: What could not be compared.}

@@ -40,7 +40,7 @@ final class Verifications {
     } catch (RejectedExecutionException e) {
       throw TableFailures.unavailable(String.valueOf(e.getMessage()));
     }
-    put(new TableVerification(table, id, State.RUNNING, 0, List.of()));
+    put(new TableVerification(table, id, State.RUNNING, 0, List.of(), List.of()));
     return get(table, id);
   }
 
@@ -64,17 +64,23 @@ final class Verifications {
   private void run(String table, long id) {
     State state = State.FAILED;
     List<String> problems = List.of("see the node's log");
+    List<String> warnings = List.of();
     try {
-      problems =
+      Verification.Result result =
           Verification.run(
               context.get(),
               table,
-              records -> put(new TableVerification(table, id, State.RUNNING, records, List.of())));
+              records ->
+                  put(
+                      new TableVerification(
+                          table, id, State.RUNNING, records, List.of(), List.of())));
+      problems = result.problems();
+      warnings = result.warnings();
       state = problems.isEmpty() ? State.EQUAL : State.DIFFERENT;
     } catch (RuntimeException e) {
       problems = List.of(TableFailures.of(e).getMessage());
     } finally {
-      put(new TableVerification(table, id, state, get(table, id).records(), problems));
+      put(new TableVerification(table, id, state, get(table, id).records(), problems, warnings));
     }
   }
 }

@@ -98,13 +98,13 @@ final class ValueVerification {
     return List.copyOf(problems);
   }
 
-  /// Errors: `TableException` if a row could not be compared with its record.
-  void requireComplete() {
-    if (unreadableRows > 0) {
-      throw TableFailures.unavailable(
-          "no difference was found, but rows whose records can no longer be converted were not compared: %s, such as %s"
-              .formatted(unreadableRows, firstUnreadable));
-    }
+  /// Names the rows whose values could not be compared.
+  List<String> warnings() {
+    return unreadableRows == 0
+        ? List.of()
+        : List.of(
+            "rows whose records can no longer be converted were not compared by value: %s, such as %s"
+                .formatted(unreadableRows, firstUnreadable));
   }
 
   private void hold(int partition, Held row) {

@@ -80,10 +80,14 @@ public final class Verification {
     counts = new long[sums.length];
   }
 
-  /// Returns the first differences.
+  /// @param problems the first differences
+  /// @param warnings what could not be compared
+  public record Result(List<String> problems, List<String> warnings) {}
+
+  /// Compares the table's current snapshot.
   ///
   /// @param onRecords gets the number of records that were compared so far
-  public static List<String> run(TableContext context, String name, LongConsumer onRecords) {
+  public static Result run(TableContext context, String name, LongConsumer onRecords) {
     TableRecord record = context.table(name);
     if (record.metadataLocation().isEmpty()) {
       throw TableFailures.unavailable("the table has no commit yet");
@@ -93,7 +97,7 @@ public final class Verification {
     }
   }
 
-  private List<String> run() {
+  private Result run() {
     List<LiveFile> files = table.files();
     if (files.stream().anyMatch(LiveFile::hasForeignDeletes)) {
       throw TableFailures.unavailable(
@@ -132,10 +136,7 @@ public final class Verification {
       throw TableFailures.unavailable(
           "records were deleted, damaged or compacted during the comparison; run it again");
     }
-    if (problems.isEmpty()) {
-      values.requireComplete();
-    }
-    return List.copyOf(problems);
+    return new Result(List.copyOf(problems), values.warnings());
   }
 
   /// Returns false if a share has too many keys.

@@ -144,7 +144,8 @@ final class TablesOnNodesTest {
                     () -> done(tables().verification(Caller.NODE, name, run)),
                     each -> each.state() != TableVerification.State.RUNNING))
         .isEqualTo(
-            new TableVerification(name, run, TableVerification.State.EQUAL, records, List.of()));
+            new TableVerification(
+                name, run, TableVerification.State.EQUAL, records, List.of(), List.of()));
   }
 
   @Test

@@ -193,6 +193,12 @@ public final class MemoryTopic implements TableHost, AutoCloseable {
   }
 
   List<String> verify() {
+    Verification.Result result = verification();
+    assertThat(result.warnings()).isEmpty();
+    return result.problems();
+  }
+
+  Verification.Result verification() {
     return Verification.run(context, NAME, _ -> {});
   }
 

@@ -1,7 +1,6 @@
 package io.floe.tables.work;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.model.batch.RecordHeader;
 import io.floe.model.schema.SchemaFormat;
@@ -233,8 +232,12 @@ final class ValueVerificationTest {
     send("a", "\0\0\0\0\1{'a':1}");
     topic.edit(draft -> draft.schemas = SchemaState.EMPTY);
 
-    assertThatThrownBy(topic::verify)
-        .hasMessageContaining("not compared: 1, such as offset 0 of partition 1");
+    Verification.Result result = topic.verification();
+    assertThat(result.problems()).isEmpty();
+    assertThat(result.warnings())
+        .singleElement()
+        .asString()
+        .contains("not compared by value: 1, such as offset 0 of partition 1");
   }
 
   @Test
