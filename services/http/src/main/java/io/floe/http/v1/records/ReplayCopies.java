@@ -8,6 +8,7 @@ import io.floe.http.rest.Problem;
 import io.floe.model.batch.BatchBuilder;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordHeader;
+import io.floe.model.metadata.KeyConfigs;
 import io.floe.model.metadata.ScheduleConfigs;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.security.AclOperation;
@@ -84,6 +85,9 @@ final class ReplayCopies {
     }
     if (ScheduleConfigs.target(topic) != null) {
       throw new Unfit(name + " is a schedule topic");
+    }
+    if (KeyConfigs.isVersioned(topic)) {
+      throw new Unfit(name + " is versioned, and takes no transactions");
     }
     if (topic.isSyncedLater()) {
       throw new Unfit(name + " has floe.durability=written, and takes no transactions");

@@ -183,4 +183,20 @@ class ReplayTest {
             (reason, part) -> assertThat(reason).contains(part));
     assertThat(committed()).containsExactly("spring", "original", "newer", "original", "original");
   }
+
+  @Test
+  void aLetterOfAVersionedTopicIsSkippedAndTheOthersAreSent() {
+    TestTopic accounts = TestTopic.create(1, "floe.keys", "versioned");
+    TestTopic letters = TestTopic.create(1);
+    ProducerRecord<byte[], byte[]> event = letter(letters, "k", "v", accounts.name(), 0, 0);
+    event.headers().add("floe.version", "1".getBytes(UTF_8));
+    letters.produce("none", List.of(event, letter(letters, "k", "job", jobs.name(), 0, 0)));
+
+    assertThat(
+            letters.send(1, "POST", "/replay").json(200).get("problems").findValuesAsText("reason"))
+        .singleElement()
+        .asString()
+        .contains("is versioned");
+    assertThat(committed()).containsExactly("job");
+  }
 }
