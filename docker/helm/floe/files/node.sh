@@ -8,6 +8,11 @@ export FLOE_SET_NODE_ID=$((ordinal + 1))
 if [[ ${POD_IP:-} == *:* ]]; then
   export REPLICATION_LISTEN='[::]:25521'
 fi
+# Releases up to 0.4.0 refuse the setting, and an image's tag need not name its release.
+# Not rebootstrap: a Service keeps the pod of a failed machine until the machine is NotReady.
+if [[ $(FLOE_JAVA_OPTS='' floe --version) != 'floe 0.'[1-4].* ]]; then
+  export SILENT_NODE_ACTION=${SILENT_NODE_ACTION:-refresh}
+fi
 if [[ -n ${EXTERNAL_HOST:-} ]]; then
   export FLOE_SET_GATEWAY_LISTENERS_EXTERNAL_ADVERTISED_HOST=${EXTERNAL_HOST//'{ordinal}'/$ordinal}
 fi

@@ -65,7 +65,7 @@ floe.conf: |
   {{- end }}
   floe.gateway.listen-host = "0.0.0.0"
   floe.gateway.listen-port = 9092
-  {{- /* From the pod, because one of 0.4.0 may restart with this file, and would refuse the setting. */}}
+  {{- /* node.sh sets the variable if the image knows the setting. */}}
   floe.gateway.silent-node-action = ${?SILENT_NODE_ACTION}
   {{- if .Values.external.enabled }}
   floe.gateway.listeners.external.listen-port = 9094

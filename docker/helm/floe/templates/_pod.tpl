@@ -53,10 +53,6 @@ securityContext:
   value: /etc/floe/floe.conf
 - name: FLOE_JAVA_OPTS
   value: {{ quote .Values.javaOptions }}
-{{- if not (regexMatch "^v?0[.][1-4]([.-]|$)" (.Values.image.tag | default "" | toString)) }}
-# Not rebootstrap: a Service keeps the pod of a failed machine until the machine is NotReady.
-- {name: SILENT_NODE_ACTION, value: refresh}
-{{- end }}
 {{- if .Values.security.secret }}
 # For `kubectl exec`. Whoever may run it can read the node's keys anyway.
 - name: FLOE_PROFILE

@@ -349,11 +349,23 @@ final class HelmChartMultiJvmTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0.4.0-SNAPSHOT, none", "0.5.0, refresh"})
-  void givesAnEarlierImageNoSettingThatItWouldRefuse(String tag, String action) throws Exception {
-    HelmChart chart = HelmChart.render("{image: {tag: %s}}".formatted(tag));
-    assertThat(settings(chart, 0).getOrDefault("floe.gateway.silent-node-action", "none"))
-        .isEqualTo(action);
+  @CsvSource({"0.4.0-SNAPSHOT, unset", "0.5.0, refresh", "0.10.0, refresh"})
+  void givesAnEarlierImageNoSettingThatItWouldRefuse(String release, String action)
+      throws Exception {
+    Path image = Files.createTempDirectory(dir, "image");
+    Files.writeString(
+        image.resolve("floe"),
+        """
+        #!/bin/sh
+        if [ "$1" = --version ]; then echo 'floe %s'; else echo "${SILENT_NODE_ACTION:-unset}"; fi
+        """
+            .formatted(release));
+    assertThat(image.resolve("floe").toFile().setExecutable(true)).isTrue();
+    HelmChart.Pod pod =
+        HelmChart.render("{image: {tag: prod-17}}").pod(0, Files.createTempDirectory(dir, "pod"));
+    pod.environment().put("PATH", image + ":" + System.getenv("PATH"));
+
+    assertThat(Commands.run("", pod.with("start")).ok().lines()).containsExactly(action);
   }
 
   @Test
