@@ -49,7 +49,7 @@ final class DocumentedSettingsTest {
           "floe.replayed.from");
 
   private static final Pattern VARIABLE = Pattern.compile("FLOE_SET_[A-Z][A-Z0-9_]*");
-  private static final String EXAMPLE_OF_A_MISTAKE = "floe.store.oi";
+
   private static final String CLIENT_ID_TAG = "floe.rack";
   private static final KnownKeys KNOWN = new KnownKeys();
 
@@ -61,7 +61,7 @@ final class DocumentedSettingsTest {
     for (UserPage page : UserPage.all()) {
       // PageTablesTest checks the table of admin operations.
       unknownNames(page)
-          .filter(name -> !adminConfigs.contains(name) && !name.equals(EXAMPLE_OF_A_MISTAKE))
+          .filter(name -> !adminConfigs.contains(name))
           .filter(name -> !name.equals(CLIENT_ID_TAG))
           .forEach(name -> unknown.add(page.name() + ": " + name));
     }
