@@ -73,7 +73,7 @@ public final class MatrixCommand implements Callable<Integer> {
       description =
           "Minutes of faults in total, in runs of two (default: "
               + MINUTES_DEFAULT
-              + "; 38 go once round all workloads).")
+              + "; 44 go once round all workloads).")
   @Nullable Integer minutes;
 
   @Option(
@@ -110,6 +110,7 @@ public final class MatrixCommand implements Callable<Integer> {
               + " queues-compaction),"
               + " one of these with its topics in a directory or an S3 server (such as tiered-log and s3-log),"
               + " large records that replicate through the S3 server (transit-large),"
+              + " scheduled records (schedules), clients that race on versioned keys (versions),"
               + " schema registrations (schemas), a mirror of another node (mirror),"
               + " all features at once, secured and with two disks a node (everything),"
               + " or another one in each run (${DEFAULT-VALUE}, the default).",

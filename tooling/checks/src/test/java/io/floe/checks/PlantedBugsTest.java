@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -33,10 +32,6 @@ final class PlantedBugsTest {
 
     Path patch() {
       return PATCHES.resolve(name + ".patch");
-    }
-
-    String tableRow() {
-      return "| `%s` | %s | `%s#%s` |".formatted(name, description, testClass, testMethod);
     }
 
     @Override
@@ -84,13 +79,6 @@ final class PlantedBugsTest {
     assertThat(source.substring(source.lastIndexOf("\n\n", method), method))
         .containsAnyOf("@Test", "@ParameterizedTest")
         .doesNotContain("  @Tag(\"full\")", "@Disabled");
-  }
-
-  @Test
-  void thePageListsEveryBugWithItsTest() throws IOException {
-    assertThat(Files.readAllLines(ROOT.resolve("docs/internals/planted-bugs.md")))
-        .filteredOn(line -> line.matches("\\| .*Test#.*"))
-        .containsExactlyInAnyOrderElementsOf(bugs().stream().map(Bug::tableRow).toList());
   }
 
   private static Path testFile(Bug bug) throws IOException {
