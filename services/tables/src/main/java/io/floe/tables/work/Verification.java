@@ -80,6 +80,8 @@ public final class Verification {
     counts = new long[sums.length];
   }
 
+  /// What a run has found.
+  ///
   /// @param problems the first differences
   /// @param warnings what could not be compared
   public record Result(List<String> problems, List<String> warnings) {}

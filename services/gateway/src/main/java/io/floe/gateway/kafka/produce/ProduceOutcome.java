@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// The outcome of one [ProduceItem].
 sealed interface ProduceOutcome {
 
+  /// The log has answered the append.
+  ///
   /// @param epoch the partition's leader epoch when the append began
   record Answered(PartitionId partition, int epoch, BatchKind kind, AppendResult result)
       implements ProduceOutcome {
