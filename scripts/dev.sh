@@ -195,7 +195,8 @@ run_example() {
   program=${program%.java}
   maven_shown -q compile dependency:build-classpath -pl libraries/examples -am \
     -Dmdep.outputFile=target/dev-classpath
-  exec "$FOUND_JDK/bin/java" "@$CHECKOUT/config/jvm.options" \
+  # SLF4J would warn that Pekko logs while it initializes.
+  exec "$FOUND_JDK/bin/java" "@$CHECKOUT/config/jvm.options" -Dslf4j.internal.verbosity=ERROR \
     -cp "$CHECKOUT/libraries/examples/target/classes:$(<"$CHECKOUT/libraries/examples/target/dev-classpath")" \
     "${program//\//.}" "$@"
 }
