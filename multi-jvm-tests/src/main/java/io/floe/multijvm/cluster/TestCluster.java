@@ -156,6 +156,10 @@ public final class TestCluster implements AutoCloseable {
     return new Endpoint(kafka(id), security);
   }
 
+  public boolean isSecured() {
+    return security != null;
+  }
+
   /// All nodes that run, for the Kafka clients of a workload.
   public Endpoint endpoint() {
     return new Endpoint(addresses(this::kafka), security, producerRacks);

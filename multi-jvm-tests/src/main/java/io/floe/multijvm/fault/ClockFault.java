@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// A node restarts with a time of day that is wrong by a month, and in the end with the right one.
+/// A node restarts with a time of day that is wrong, and in the end with the right one.
 /// Its monotonic clock is untouched. Proof: the process has loaded libfaketime.
 final class ClockFault implements Fault {
   private static final String LIBRARY = "libfaketimeMT.so.1";
@@ -20,7 +20,8 @@ final class ClockFault implements Fault {
   ClockFault(TestCluster cluster, int victim, boolean isAhead) {
     this.cluster = cluster;
     this.victim = victim;
-    offset = isAhead ? "+30d" : "-30d";
+    // A node does not start before its certificate is valid, which is an hour before its creation.
+    offset = isAhead ? "+30d" : cluster.isSecured() ? "-30m" : "-30d";
   }
 
   @Override
