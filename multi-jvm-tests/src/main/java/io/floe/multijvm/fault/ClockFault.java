@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// A node restarts with a time of day that is wrong, and in the end with the right one.
-/// Its monotonic clock is untouched. Proof: the process has loaded libfaketime.
+/// A node restarts with a time of day that is wrong, and in the end with the right one. Its
+/// monotonic clock is untouched. Proof: the process has loaded libfaketime.
 final class ClockFault implements Fault {
   private static final String LIBRARY = "libfaketimeMT.so.1";
 

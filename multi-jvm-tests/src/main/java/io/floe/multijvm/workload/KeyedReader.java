@@ -105,7 +105,13 @@ public final class KeyedReader {
     try (consumer) {
       consumer.assign(partitions);
       while (!isStopped) {
-        readFromStart(consumer);
+        try {
+          readFromStart(consumer);
+        } catch (KafkaException e) {
+          if (!RecentRot.explains(e, history.events())) {
+            throw e;
+          }
+        }
       }
     } catch (RuntimeException e) {
       findings.add(new Finding("reader failed", process, e.toString()));
