@@ -211,7 +211,7 @@ final class ArchiveMultiJvmTest {
     assertThat(complete("floe topic create --part")).containsExactly("--partitions");
     assertThat(complete("floe start --conf")).containsExactly("--config");
     assertThat(complete("floe s"))
-        .containsExactlyInAnyOrder("schema", "security", "segment", "start");
+        .containsExactlyInAnyOrder("schedule", "schema", "security", "segment", "start");
     assertThat(complete("floe user create --pass")).containsExactly("--password-stdin");
     assertThat(complete("floe acl allow --operation wr")).containsExactly("write");
   }
