@@ -2,8 +2,10 @@ package io.floe.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.floe.actors.node.FreePorts;
+import io.floe.actors.node.NodeStartException;
 import io.floe.cli.process.NodeProcess;
 import io.floe.client.ClientLog;
 import io.floe.client.ClientSettings;
@@ -37,6 +39,8 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.Tag;
@@ -92,22 +96,54 @@ final class NativeClientMultiJvmTest {
             Map.of()));
   }
 
-  @Test
-  void nothingIsLostTwiceOrOutOfOrderWhenWritersAreKilled() throws Exception {
+  private void launchAll() throws InterruptedException {
     for (int id = 1; id <= NODES; id++) {
       launch(id);
     }
     for (NodeProcess node : running.values()) {
       assertThat(node.awaitReady(Nodes.READY_LIMIT).nativeClients()).isNotNull();
     }
+  }
+
+  /// This JVM has Cluster Sharding on its class path, and the nodes do not.
+  @Test
+  void anApplicationWithClusterShardingJoinsStandaloneNodes() throws Exception {
+    launchAll();
+    Config config =
+        ConfigFactory.load(
+            ConfigFactory.parseString(
+                """
+                include classpath("floe-member.conf")
+                pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
+                pekko.cluster.seed-nodes = ["pekko://floe@127.0.0.1:%d"]
+                """
+                    .formatted(port(1, 0))));
+    assertThat(config.hasPath("pekko.cluster.sharding.state-store-mode")).isTrue();
+    ActorSystem<Void> application = ActorSystem.create(Behaviors.empty(), "floe", config);
+    try (EmbeddedFloe embedded = startEmbedded()) {
+      for (ActorSystem<?> system : List.of(application, embedded.system())) {
+        Waits.eventually(() -> Cluster.get(system).selfMember().status().equals(MemberStatus.up()));
+      }
+    } finally {
+      application.terminate();
+      Waits.get(application.getWhenTerminated());
+    }
+  }
+
+  private EmbeddedFloe startEmbedded() throws NodeStartException {
+    return EmbeddedFloe.start(
+        EmbeddedFloeSettings.of(temporary.resolve("embedded"))
+            .withCluster(NODES + 1, "127.0.0.1:0", seeds()));
+  }
+
+  @Test
+  void nothingIsLostTwiceOrOutOfOrderWhenWritersAreKilled() throws Exception {
+    launchAll();
     createTopics("outside", "inside");
     ActorSystem<Void> system =
         ActorSystem.create(Behaviors.empty(), "outside", ConfigFactory.load());
     try (ClientLog log = ClientSettings.connect(nativeAddress(1) + "," + nativeAddress(2));
-        EmbeddedFloe embedded =
-            EmbeddedFloe.start(
-                EmbeddedFloeSettings.of(temporary.resolve("embedded"))
-                    .withCluster(NODES + 1, "127.0.0.1:0", seeds()))) {
+        EmbeddedFloe embedded = startEmbedded()) {
       List<Streams> all =
           List.of(
               new Streams("outside", system, log),
