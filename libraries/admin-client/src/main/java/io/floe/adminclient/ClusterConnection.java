@@ -62,8 +62,9 @@ public final class ClusterConnection implements AutoCloseable {
       throw e.kind() == Kind.TIMEOUT
           ? new RemoteException(
               bootstrap
-                  + " accepts connections and does not answer Kafka's protocol: take the address that"
-                  + " the node's READY line calls kafka",
+                  + " accepts connections and does not answer Kafka's protocol: the node is"
+                  + " starting or cannot reach the metadata leader, or this is not the address that"
+                  + " its READY line calls kafka",
               Kind.UNREACHABLE,
               e)
           : e;
