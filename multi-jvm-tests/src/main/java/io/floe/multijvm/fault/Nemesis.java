@@ -67,6 +67,7 @@ public final class Nemesis {
   }
 
   private void alone(Schedule.Step step, Fault fault) throws IOException, InterruptedException {
+    awaitRecoveryIfVictimsAreAsked(step, fault);
     progress.accept(
         step.number() + " " + fault.describe() + " for " + step.hold().toMillis() + " ms");
     fault.disturbed().forEach(node -> history.nemesis(Freshness.DISTURBED, node, ""));
@@ -76,6 +77,19 @@ public final class Nemesis {
     Thread.sleep(Duration.ofNanos(Math.max(0, endNanos - System.nanoTime())));
     end(step, step.kind(), fault);
     fault.disturbed().forEach(node -> history.nemesis(Freshness.LEFT_ALONE, node, ""));
+  }
+
+  /// A node that the previous fault removed from the Pekko cluster restarts itself. If this fault
+  /// cut it off from the metadata leader meanwhile, it could not finish and give a diagnosis.
+  private void awaitRecoveryIfVictimsAreAsked(Schedule.Step step, Fault fault)
+      throws InterruptedException {
+    Symptom symptom = fault.symptom();
+    if (symptom != null && symptom.isVictimAsked()) {
+      Proof proof = Symptom.NO_NODE_DOWN.await(cluster);
+      if (!proof.isBitten()) {
+        misdiagnosed.add(step + ": before " + fault.describe() + ": " + proof.evidence());
+      }
+    }
   }
 
   /// The fault lasts until the doctor names it.

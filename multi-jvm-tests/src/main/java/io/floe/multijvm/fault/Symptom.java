@@ -19,6 +19,9 @@ import java.util.TreeSet;
 public record Symptom(String kind, Set<Integer> victims, String cause, boolean isVictimAsked) {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
+  /// Every node responds, and none calls another down.
+  static final Symptom NO_NODE_DOWN = new Symptom("NODE_DOWN", Set.of(), "", true);
+
   static Symptom stopped(Set<Integer> victims) {
     return new Symptom("NODE_DOWN", victims, "is stopped", false);
   }
