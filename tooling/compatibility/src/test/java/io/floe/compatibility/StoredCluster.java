@@ -49,7 +49,7 @@ final class StoredCluster {
 
   private static final boolean IS_FULL = Boolean.getBoolean("floe.test.full");
   private static final String CHECKED_ELSEWHERE =
-      "(sequence|level|transactional|open|share|unfinished|schema|schema-again|schedule) .*";
+      "(sequence|level|transactional|open|share|unfinished|schema|schema-again) .*|schedule|keys";
   private static final String APPEND_TIME = "message.timestamp.type=LogAppendTime";
 
   private final Path directory;
