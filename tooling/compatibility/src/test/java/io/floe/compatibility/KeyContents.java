@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 
 /// A versioned topic, from format version 21 on. The line `keys` of a [Fixture] stands for it.
 final class KeyContents {
@@ -33,14 +35,28 @@ final class KeyContents {
     send(kafka, 1, 5);
   }
 
-  /// Checks the key's history, and that only its next version is stored.
-  static void check(KafkaClients kafka, String broker) throws Exception {
-    List<String> history = FloeProcess.run(List.of("get", TOPIC, "a7", "--history", "-b", broker));
-    assertThat(history).startsWith("1", "5");
-    long last = Long.parseLong(history.getLast());
+  /// Checks the key's version, and that only its next version is stored.
+  static void check(KafkaClients kafka) throws Exception {
+    TopicPartition partition = new TopicPartition(TOPIC, 0);
+    long records =
+        Await.result(
+                kafka
+                    .admin()
+                    .listOffsets(Map.of(partition, OffsetSpec.latest()))
+                    .partitionResult(partition))
+            .offset();
+    // The fixture has two records, and each earlier check has added one version.
+    long last = 5 + records - 2;
+    assertThat(last).isGreaterThanOrEqualTo(5);
     assertThatThrownBy(() -> send(kafka, 1, 2))
         .hasStackTraceContaining("its key is at version " + last);
     send(kafka, last, last + 1);
+  }
+
+  /// Needs the admin API, which embedded nodes lack.
+  static void checkHistory(String broker) throws Exception {
+    assertThat(FloeProcess.run(List.of("get", TOPIC, "a7", "--history", "-b", broker)))
+        .startsWith("1", "5", "6");
   }
 
   private static void send(KafkaClients kafka, long previous, long version) throws Exception {

@@ -54,11 +54,15 @@ final class ScheduleContents {
     copiesUpTo(kafka, "delivered");
   }
 
-  /// Checks that one record is pending, that none is delivered again, and that a new one is.
-  static void check(KafkaClients kafka, String broker) throws Exception {
+  /// Checks that no record is delivered again, and that a new one is.
+  static void check(KafkaClients kafka) throws Exception {
     assertThat(copiesUpTo(kafka, "added " + System.nanoTime()))
         .filteredOn(key -> !key.startsWith("added "))
         .containsExactly("delivered");
+  }
+
+  /// Needs the admin API, which embedded nodes lack.
+  static void checkPending(String broker) throws Exception {
     Await.until(
         "one pending record",
         () ->

@@ -106,10 +106,10 @@ final class StoredCluster {
       checkProducerState(kafka);
       checkShareGroups(kafka);
       if (expected.contains(ScheduleContents.LINE)) {
-        ScheduleContents.check(kafka, brokers.getFirst());
+        ScheduleContents.check(kafka);
       }
       if (expected.contains(KeyContents.LINE)) {
-        KeyContents.check(kafka, brokers.getFirst());
+        KeyContents.check(kafka);
       }
       finalizeUpgrade(brokers.getFirst());
       expected.addAll(

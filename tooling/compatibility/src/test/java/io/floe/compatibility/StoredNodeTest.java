@@ -36,7 +36,14 @@ final class StoredNodeTest {
     StoredCluster cluster = new StoredCluster(release.file(RecordRelease.ONE_NODE), directory);
     try (FloeProcess node = StoredCluster.startOneNode(directory)) {
       JsonNode ready = node.awaitReady();
-      cluster.checkAndExtend(List.of(ready.path("kafka").asText()));
+      String broker = ready.path("kafka").asText();
+      cluster.checkAndExtend(List.of(broker));
+      if (cluster.expected.contains(ScheduleContents.LINE)) {
+        ScheduleContents.checkPending(broker);
+      }
+      if (cluster.expected.contains(KeyContents.LINE)) {
+        KeyContents.checkHistory(broker);
+      }
       SchemaContents.check(ready, cluster.expected);
       String cursor = select(cluster.expected, line("commit", WALRUS_GROUP)).getFirst().get(3);
       try (WalrusClient walrus = new WalrusClient(ready.path("walrus").asText())) {
