@@ -4,6 +4,7 @@ import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
 import io.floe.storage.DurabilityListener;
+import io.floe.storage.JournalFormat;
 import io.floe.storage.OpenSegment;
 import io.floe.storage.SegmentSpec;
 import io.floe.storage.SegmentStore;
@@ -57,6 +58,8 @@ final class StoreContender implements Contender {
             Workload.WRITERS);
     try {
       SegmentStore store = SegmentStores.open(settings);
+      // A store begins with the oldest format, which a node leaves as soon as it has joined.
+      store.raiseJournalFormat(JournalFormat.WRITE_AHEAD).toCompletableFuture().join();
       StoreContender contender = new StoreContender("Floe store, " + store.ioName(), store);
       contender.fillPool(settings);
       return contender;
