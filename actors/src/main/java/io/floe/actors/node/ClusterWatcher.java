@@ -57,13 +57,14 @@ final class ClusterWatcher {
   private final NodeId self;
   private final Cluster cluster;
   private final ClusterMembers members;
-  private final MemberAddresses addresses = new MemberAddresses();
+  private final MemberAddresses addresses;
   private final CrashWatches crashes;
   private @Nullable Island island;
 
-  ClusterWatcher(ActorContext<NodeGuardian.Command> context, NodeId self, Jobs jobs) {
+  ClusterWatcher(ActorContext<NodeGuardian.Command> context, IdentityFile identity, Jobs jobs) {
     this.context = context;
-    this.self = self;
+    self = identity.nodeId();
+    addresses = new MemberAddresses(identity.knownPeers());
     cluster = Cluster.get(context.getSystem());
     MovedPeers.watch(context.getSystem());
     RestoredLinks.watch(context.getSystem(), jobs);

@@ -1,5 +1,6 @@
 package io.floe.actors.node;
 
+import io.floe.consensus.metadata.quorum.KnownPeers;
 import io.floe.model.NodeId;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,6 +19,11 @@ final class MemberAddresses {
   private final Map<NodeId, String> lastKnown = new ConcurrentHashMap<>();
 
   private volatile Map<NodeId, Address> callable = Map.of();
+
+  /// @param stored where the previous start last found the other nodes
+  MemberAddresses(KnownPeers stored) {
+    stored.members().forEach(peer -> lastKnown.put(peer.node(), peer.address()));
+  }
 
   void update(ClusterMembers members) {
     Map<NodeId, Address> next = new HashMap<>();

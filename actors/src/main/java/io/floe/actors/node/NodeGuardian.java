@@ -168,7 +168,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
     context.setLoggerName(NodeGuardian.class);
     this.parts = parts;
     this.startup = new NodeStartup(NodeRules.SAFE, parts.topicDefaults(), new StartupEffects());
-    this.cluster = new ClusterWatcher(context, parts.identity().nodeId(), parts.jobs());
+    this.cluster = new ClusterWatcher(context, parts.identity(), parts.jobs());
     this.metadataLog =
         context.spawn(
             RaftActor.create(

@@ -55,6 +55,19 @@ class ComparedNodesTest {
     }
   }
 
+  @Test
+  void nodesThatHaveRestartedStillSayWhyAnAbsentOneIsDown() {
+    try (Cluster cluster = new Cluster()) {
+      cluster.stop(3);
+      for (int id : List.of(1, 2)) {
+        cluster.stop(id);
+        cluster.start(id);
+      }
+
+      awaitOnAll(cluster, "node 3 is stopped: nothing listens at 127.0.0.1:");
+    }
+  }
+
   private static void awaitOnAll(Cluster cluster, String... beginnings) {
     await()
         .atMost(Duration.ofMinutes(1))
