@@ -25,8 +25,8 @@ public final class SeaweedServer implements AutoCloseable {
 
   private static final List<String> SERVICES = List.of("master", "volume", "filer", "s3");
 
-  /// It stops by itself if the test's JVM is killed.
-  private static final String LIFETIME = "30m";
+  /// It stops by itself if the test's JVM is killed. A matrix run can take over half an hour.
+  private static final String LIFETIME = "2h";
 
   private final Process process;
   private final int port;
