@@ -35,7 +35,7 @@ import java.util.function.Supplier;
 ///
 /// Thread-safety: any thread.
 final class BulkServer {
-  private static final int READS_MAX = 8;
+  static final int READS_MAX = 8;
 
   /// Beside those: until a follower of a new segment has its producer table it acknowledges
   /// nothing, so that must not wait until copies are made and readers have caught up.

@@ -48,6 +48,7 @@ public final class OutputPuller extends AbstractMatchingBehavior<OutputPuller.Co
   private final Set<SegmentId> copying;
   private final CompactionCalls calls;
   private final CopyPacer pacer;
+  private final FetchSlots slots = new FetchSlots();
   private final RewriteTarget core;
   private final Map<SegmentId, Pull> pulls = new HashMap<>();
 
@@ -184,6 +185,11 @@ public final class OutputPuller extends AbstractMatchingBehavior<OutputPuller.Co
     @Override
     public CopyPacer pacer() {
       return pacer;
+    }
+
+    @Override
+    public FetchSlots slots() {
+      return slots;
     }
 
     @Override

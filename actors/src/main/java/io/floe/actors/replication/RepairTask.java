@@ -112,6 +112,9 @@ final class RepairTask implements RepairEffects {
     /// Shared with the host's other tasks, past and future.
     CopyPacer pacer();
 
+    /// Shared like the pacer.
+    FetchSlots slots();
+
     /// The follower throttle that applies to this task now.
     long throttle();
 
@@ -183,7 +186,10 @@ final class RepairTask implements RepairEffects {
       case Step step -> step(step.event());
       case ProducerStateFetched fetched -> hasTable(fetched.bytes());
       case FetchDue due -> fetchInTurn(due, host.pacer().nextTurn());
-      case Arrived arrived -> arrived(arrived.fetch(), arrived.message(), arrived.bytes());
+      case Arrived arrived -> {
+        host.slots().fetchEnded();
+        arrived(arrived.fetch(), arrived.message(), arrived.bytes());
+      }
       case PauseOver over -> fetchInTurn(over.fetch(), over.turn());
       case WriteFailed failed -> failedWrite(failed.failure());
       case Installed installed -> onInstalled(installed.failure());
@@ -291,6 +297,13 @@ final class RepairTask implements RepairEffects {
       host.after(Duration.ofNanos(Math.min(pauseNanos, PAUSE_NANOS_MAX)), new PauseOver(due, turn));
       return;
     }
+    host.slots().whenFree(() -> send(due));
+  }
+
+  private boolean send(FetchDue due) {
+    if (core.state() != RepairState.COPYING) {
+      return false;
+    }
     int maxBytes = host.pacer().fetchBytes(host.throttle());
     parts
         .plane()
@@ -301,6 +314,7 @@ final class RepairTask implements RepairEffects {
                     id, segment.id(), due.from(), due.to(), maxBytes, true),
             TIMEOUT,
             (message, bytes) -> host.later(new Arrived(due, message, bytes)));
+    return true;
   }
 
   private void arrived(

@@ -84,6 +84,7 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
   private final Set<SegmentId> copying;
 
   private final CopyPacer pacer;
+  private final FetchSlots slots = new FetchSlots();
   private final RepairScheduler scheduler;
 
   private Repairer(
@@ -306,6 +307,11 @@ public final class Repairer extends AbstractMatchingBehavior<Repairer.Command> {
     @Override
     public CopyPacer pacer() {
       return pacer;
+    }
+
+    @Override
+    public FetchSlots slots() {
+      return slots;
     }
 
     @Override

@@ -266,6 +266,34 @@ class RepairerTest {
     }
   }
 
+  @Test
+  void tinySegmentsAreFetchedNoFasterThanTheSourceAnswers() throws Exception {
+    int segments = 3 * BulkServer.READS_MAX;
+    mayBegin.complete(true);
+    repairer(
+        after(
+            sealedOn(OTHER, new TopicId(UUID.randomUUID()), segments, 2),
+            new MetadataCommand.RegisterNode(SELF)));
+    try (ScriptedPeer source = source()) {
+      for (int i = 0; i < segments; i++) {
+        next();
+      }
+      List<Fetch> fetches = new ArrayList<>();
+      while (fetches.size() < BulkServer.READS_MAX) {
+        fetches.add(source.next(Fetch.class));
+      }
+      assertThat(source.poll(Duration.ofMillis(200))).as("before an answer").isNull();
+
+      for (int i = 0; fetches.size() < segments; i++) {
+        Fetch fetch = fetches.get(i);
+        source.send(
+            new FetchRefused(fetch.requestId(), fetch.segment(), FetchRefused.Reason.NO_COPY, 0));
+        fetches.add(source.next(Fetch.class));
+      }
+      assertThat(fetches).extracting(Fetch::segment).doesNotHaveDuplicates();
+    }
+  }
+
   /// Connects the node that has the segments, and lets the repairer plan.
   private ScriptedPeer source() throws Exception {
     ScriptedPeer source = new ScriptedPeer(Objects.requireNonNull(plane), dir);

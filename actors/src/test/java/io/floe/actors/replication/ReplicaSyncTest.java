@@ -303,6 +303,7 @@ class ReplicaSyncTest {
     ActorRef<Runnable> repairer = KIT.spawn(runner());
     CompletableFuture<RepairTask> created = new CompletableFuture<>();
     CopyPacer pacer = new CopyPacer(1L << 30, System.nanoTime());
+    FetchSlots slots = new FetchSlots();
     RepairTask task =
         new RepairTask(
             parts(),
@@ -323,6 +324,7 @@ class ReplicaSyncTest {
                   }
                   return switch (method) {
                     case "pacer" -> pacer;
+                    case "slots" -> slots;
                     case "throttle" -> ReplicationThrottle.UNLIMITED;
                     case "featureLevel" -> FeatureLevel.COMPACTION;
                     default -> null;
