@@ -60,6 +60,7 @@ public final class EverythingWorkload implements Workload {
   /// Three nodes, the source, the S3 server and all clients may share two processors. There, a full
   /// garbage collection stops a node for seconds, and causes a failover that no fault has asked
   /// for. With the serial collector, each growth of the metaspace or the code cache starts one.
+  /// The last steps of a stop also take seconds, and the drain must leave them that time.
   private static ClusterOptions forTwoProcessors(ClusterOptions options) {
     return options
         .withJavaOptions(
@@ -68,6 +69,7 @@ public final class EverythingWorkload implements Workload {
             "-Xmn64m",
             "-XX:+PerfDisableSharedMem")
         .with("floe.replication.peer-timeout", "3s")
+        .with("floe.node.drain-timeout", "2s")
         .with("floe.groups.partitions", "3")
         .with("floe.transactions.partitions", "3")
         .with("floe.tiering.interval", "5s")
