@@ -40,7 +40,7 @@ public final class EverythingWorkload implements Workload {
           TableWorkload.appending(
               TieredWorkload.onS3(new TransitWorkload(new TransactionWorkload(1_000), false))),
           TableWorkload.upserting(
-              TieredWorkload.onS3(new TransitWorkload(new CompactionWorkload(1_500), false))),
+              TieredWorkload.onS3(TransitWorkload.compacted(new CompactionWorkload(1_500)))),
           new TransitWorkload(new LogWorkload(4_000, LogWorkload.Shape.LARGE), true));
 
   @Override
@@ -59,8 +59,8 @@ public final class EverythingWorkload implements Workload {
 
   /// Three nodes, the source, the S3 server and all clients may share two processors. There, a full
   /// garbage collection stops a node for seconds, and causes a failover that no fault has asked
-  /// for. With the serial collector, each growth of the metaspace or the code cache starts one.
-  /// The last steps of a stop also take seconds, and the drain must leave them that time.
+  /// for. With the serial collector, each growth of the metaspace or the code cache starts one. The
+  /// last steps of a stop also take seconds, and the drain must leave them that time.
   private static ClusterOptions forTwoProcessors(ClusterOptions options) {
     return options
         .withJavaOptions(

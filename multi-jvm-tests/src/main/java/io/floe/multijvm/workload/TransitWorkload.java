@@ -28,11 +28,26 @@ import org.apache.kafka.common.config.ConfigResource;
 ///
 /// @param needsUploads whether the clients send enough for parcels to be uploaded, so that a run
 ///   without bytes through the store is a finding
-public record TransitWorkload(Workload clients, boolean needsUploads) implements Workload {
+/// @param inStore how long the setting stays at `store`
+public record TransitWorkload(Workload clients, boolean needsUploads, Duration inStore)
+    implements Workload {
   public static final String LARGE = "transit-large";
 
   private static final Duration IN_STORE = Duration.ofSeconds(6);
   private static final Duration DIRECT = Duration.ofSeconds(1);
+
+  /// A change of a topic's settings interrupts its compaction pass, and repeated interruptions make
+  /// compaction back off for minutes.
+  private static final Duration IN_STORE_WHILE_COMPACTING = Duration.ofSeconds(40);
+
+  public TransitWorkload(Workload clients, boolean needsUploads) {
+    this(clients, needsUploads, IN_STORE);
+  }
+
+  /// For clients of a compacted topic, which leave the uploads to others.
+  static TransitWorkload compacted(Workload clients) {
+    return new TransitWorkload(clients, false, IN_STORE_WHILE_COMPACTING);
+  }
 
   /// Large records, through an S3 server that can have faults.
   public static TransitWorkload large() {
@@ -105,7 +120,7 @@ public record TransitWorkload(Workload clients, boolean needsUploads) implements
           isStore = !isStore;
           set(admin, isStore ? "store" : "direct");
           hasSeenUploads = hasSeenUploads || (needsUploads && !isStore && showsUploads());
-        } while (!stop.await((isStore ? IN_STORE : DIRECT).toMillis(), TimeUnit.MILLISECONDS));
+        } while (!stop.await((isStore ? inStore : DIRECT).toMillis(), TimeUnit.MILLISECONDS));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
