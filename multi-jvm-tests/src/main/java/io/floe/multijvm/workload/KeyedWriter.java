@@ -58,7 +58,8 @@ final class KeyedWriter {
     if (isTransactional) {
       settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, name);
       settings.put(
-          ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, (int) TransactionWorkload.TIMEOUT.toMillis());
+          ProducerConfig.TRANSACTION_TIMEOUT_CONFIG,
+          (int) TransactionWorkload.timeout(shared.bootstrap()).toMillis());
     }
     thread = Thread.ofPlatform().daemon().name(name).start(this::run);
   }
@@ -109,7 +110,7 @@ final class KeyedWriter {
       }
       return true;
     } catch (KafkaException | ExecutionException | IllegalStateException e) {
-      if (!isTransactional || Teller.isUnexpected(e, roundBeganNanos)) {
+      if (!isTransactional || Teller.isUnexpected(e, roundBeganNanos, shared.bootstrap())) {
         findings.add(new Finding("fatal error", process, e.toString()));
       }
       return false;

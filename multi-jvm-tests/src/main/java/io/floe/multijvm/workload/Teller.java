@@ -2,7 +2,6 @@ package io.floe.multijvm.workload;
 
 import static io.floe.multijvm.workload.TransactionWorkload.ACCOUNTS;
 import static io.floe.multijvm.workload.TransactionWorkload.LEDGER;
-import static io.floe.multijvm.workload.TransactionWorkload.TIMEOUT;
 
 import io.floe.multijvm.check.Finding;
 import io.floe.multijvm.check.TransactionCheck;
@@ -271,17 +270,17 @@ final class Teller {
   }
 
   private void judge(Exception error, long beganNanos) {
-    if (isUnexpected(error, beganNanos)) {
+    if (isUnexpected(error, beganNanos, bootstrap)) {
       findings.add(
           new Finding("fatal error", name, "before attempt " + attempts + ": " + rootCause(error)));
     }
   }
 
   /// A fault may delay a transaction, but only its timeout may get its producer a fatal error.
-  static boolean isUnexpected(Exception error, long beganNanos) {
+  static boolean isUnexpected(Exception error, long beganNanos, Endpoint cluster) {
     Throwable cause = rootCause(error);
     return !(cause instanceof RetriableException || cause instanceof TransactionAbortableException)
-        && System.nanoTime() - beganNanos < TIMEOUT.toNanos();
+        && System.nanoTime() - beganNanos < TransactionWorkload.timeout(cluster).toNanos();
   }
 
   private static Throwable rootCause(Throwable error) {
@@ -290,15 +289,16 @@ final class Teller {
   }
 
   private KafkaProducer<String, String> newProducer() {
+    int timeoutMillis = (int) TransactionWorkload.timeout(bootstrap).toMillis();
     Map<String, Object> settings = bootstrap.settingsForFaults();
     settings.put(ProducerConfig.CLIENT_ID_CONFIG, bootstrap.producerId(name + "-" + abandoned));
     settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, name + "-" + abandoned);
-    settings.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, (int) TIMEOUT.toMillis());
+    settings.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, timeoutMillis);
     settings.put(ProducerConfig.LINGER_MS_CONFIG, 0);
     settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, CALL_LIMIT.toMillis());
     settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, (int) CALL_LIMIT.toMillis());
     // Short, so that a request is sent again while its first copy may still arrive.
-    settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 2_000);
+    settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, timeoutMillis / 3);
     settings.put(ProducerConfig.METADATA_MAX_AGE_CONFIG, 5_000);
     settings.put(ProducerConfig.RETRY_BACKOFF_MAX_MS_CONFIG, 100);
     var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());

@@ -3,6 +3,7 @@ package io.floe.multijvm.workload;
 import io.floe.multijvm.check.Finding;
 import io.floe.multijvm.check.TransactionCheck;
 import io.floe.multijvm.cluster.ClusterOptions;
+import io.floe.multijvm.cluster.Endpoint;
 import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.history.Event;
 import io.floe.multijvm.history.History;
@@ -29,10 +30,15 @@ public record TransactionWorkload(long pauseMillis) implements Workload {
           .mapToObj(account -> new TopicPartition(LEDGER.name(), account))
           .toList();
 
-  /// Shorter than the longer faults, so that timeouts race with commits.
-  static final Duration TIMEOUT = Duration.ofSeconds(6);
-
   static final String RACK = "rack-";
+
+  /// The transaction timeout: shorter than the longer faults, so that timeouts race with commits.
+  ///
+  /// On a secured cluster, each timeout costs new handshakes and logins. On a busy machine those
+  /// would make the next transactions time out too, so they get twice the time.
+  static Duration timeout(Endpoint cluster) {
+    return Duration.ofSeconds(cluster.security() == null ? 6 : 12);
+  }
 
   @Override
   public String name() {
