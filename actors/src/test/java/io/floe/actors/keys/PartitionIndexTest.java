@@ -27,6 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// One partition's index and its reads, on a log in memory that loses, damages and compacts
 /// records.
 class PartitionIndexTest {
+  private static final int SLICES_MAX = 10;
+
   private final MemoryLog node = new MemoryLog(FeatureLevel.HIGHEST);
 
   @TempDir Path directory;
@@ -47,10 +49,19 @@ class PartitionIndexTest {
     node.close();
   }
 
+  /// One attempt indexes for a slice of time. Like [KeyReads], this goes on where a slice ended.
   private List<String> read(KeyQuery query, long end) throws IOException {
-    return new KeyRead(log, index, query)
-        .answer(end)
-        .map((record, _) -> UTF_8.decode(record.value()).toString());
+    for (int slice = 1; ; slice++) {
+      try {
+        return new KeyRead(log, index, query)
+            .answer(end)
+            .map((record, _) -> UTF_8.decode(record.value()).toString());
+      } catch (IOException e) {
+        if (slice == SLICES_MAX || !e.getMessage().startsWith("the key index has reached")) {
+          throw e;
+        }
+      }
+    }
   }
 
   private List<String> history(String key) throws IOException {
