@@ -43,6 +43,9 @@ final class RepairTask implements RepairEffects {
   /// After a refusal by a source that is over its leader throttle.
   private static final Duration BUSY_PAUSE = Duration.ofMillis(40);
 
+  /// After a failed fetch. Without a session, each fetch fails at once.
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+
   /// A longer pause is taken in parts, because the rate may change or the task end meanwhile.
   private static final long PAUSE_NANOS_MAX = 1_000_000_000L;
 
@@ -448,6 +451,14 @@ final class RepairTask implements RepairEffects {
   public void delete() {
     abort();
     parts.finalizer().delete(segment.id());
+  }
+
+  @Override
+  public void interrupted(String why, RepairEvent.Retry retry) {
+    LOG.atInfo()
+        .addKeyValue("segment", segment.id())
+        .log("the repair was interrupted and will resume: {}", why);
+    host.after(RETRY_PAUSE, new Step(retry));
   }
 
   @Override

@@ -22,6 +22,7 @@ import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.TopicId;
+import io.floe.model.batch.MarkerBatch;
 import io.floe.model.metadata.FeatureLevel;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
@@ -94,7 +95,9 @@ class RepairerTest {
     begun.add(copy);
     mayBegin.join();
     return fake(
-        SegmentCopy.class, (method, arguments) -> method.equals("abort") ? copy.aborted() : null);
+        SegmentCopy.class,
+        (method, _) ->
+            method.equals("abort") ? copy.aborted() : CompletableFuture.completedFuture(null));
   }
 
   /// A copy that the store is to verify.
@@ -291,6 +294,28 @@ class RepairerTest {
         fetches.add(source.next(Fetch.class));
       }
       assertThat(fetches).extracting(Fetch::segment).doesNotHaveDuplicates();
+    }
+  }
+
+  @Test
+  void aPartialCopyResumesAfterAFailedFetch() throws Exception {
+    TopicId topic = new TopicId(UUID.randomUUID());
+    MetadataState state = sealedOn(OTHER, topic, 1, 2);
+    int epoch = state.partition(new PartitionId(topic, 0)).chain().getFirst().epoch();
+    ByteBuffer batch = MarkerBatch.build(7, (short) 0, false, 0, 0).putInt(12, epoch);
+    mayBegin.complete(true);
+    repairer(after(state, new MetadataCommand.RegisterNode(SELF)));
+    try (ScriptedPeer source = source()) {
+      Fetch first = source.next(Fetch.class);
+      source.send(new Fetched(first.requestId(), first.segment(), 0, 1, 5, 0), batch);
+      Fetch second = nextFetch(source);
+      assertThat(second.fromOffset()).isEqualTo(1);
+      next().aborted().complete(null);
+
+      source.send(
+          new FetchRefused(second.requestId(), second.segment(), FetchRefused.Reason.NO_COPY, 0));
+      assertThat(nextFetch(source).fromOffset()).isEqualTo(1);
+      assertThat(begun).as("new copies").isEmpty();
     }
   }
 

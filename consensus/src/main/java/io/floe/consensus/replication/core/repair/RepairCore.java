@@ -30,10 +30,15 @@ import org.jspecify.annotations.Nullable;
 ///   that same metadata entry. The removal of superfluous replicas decides by the same entry.
 /// - A chunk with a wrong digest is not written. A replica whose prefix does not match is rewritten
 ///   from the base offset.
+/// - A failed fetch does not discard what was copied, until [#RETRIES_MAX] retries in a row have
+///   failed too. Otherwise a segment that takes longer to copy than the time between two timeouts
+///   would never be repaired, and its attempts would keep the sources overloaded.
 ///
 /// Thread-safety: none. Errors: [BrokenInvariant] if an event violates an invariant. Source:
 /// `docs/internals/replication.md`.
 public final class RepairCore {
+  static final int RETRIES_MAX = 8;
+
   private final SegmentDescription segment;
   private final ReplicaId self;
   private final @Nullable ReplicaId replaced;
@@ -48,6 +53,9 @@ public final class RepairCore {
   /// The index of the current source. The repair starts with the first, and takes the next after
   /// each failure.
   private int source = -1;
+
+  /// Zero until this attempt has copied something: before that, it has nothing to lose.
+  private int retriesLeft;
 
   private boolean isPrepared;
   private boolean wasTruncated;
@@ -123,7 +131,7 @@ public final class RepairCore {
       case RepairEvent.FetchArrived e -> fetched(e, effects);
       case RepairEvent.FetchFailed e -> {
         if (state == RepairState.COPYING && e.requestId() == requestId) {
-          failed("nothing from node " + sources.get(source), effects);
+          fetchFailed("nothing from node " + sources.get(source), effects);
         }
       }
       case RepairEvent.Durable e -> durable(e.endOffset(), effects);
@@ -192,7 +200,7 @@ public final class RepairCore {
     }
     boolean isLast = fetched.nextOffset() == sealed.endOffset();
     if (!event.isValid() || fetched.nextOffset() > sealed.endOffset()) {
-      failed("bad bytes from node " + sources.get(source), effects);
+      fetchFailed("bad bytes from node " + sources.get(source), effects);
     } else if ((fetched.digest() != 0 && fetched.digest() != event.digest())
         || (isLast && event.digest() != sealed.digest())) {
       // Either the local prefix or the fetched chunk is wrong, and the digest does not show which.
@@ -201,6 +209,7 @@ public final class RepairCore {
     } else {
       acceptedEnd = fetched.nextOffset();
       acceptedDigest = event.digest();
+      retriesLeft = RETRIES_MAX;
       effects.append(fetched.fromOffset(), fetched.nextOffset(), event.digest());
       if (!isLast) {
         continueCopy(effects);
@@ -298,6 +307,16 @@ public final class RepairCore {
   private void end(boolean isListed, String reason, RepairEffects effects) {
     become(RepairState.DONE, reason);
     effects.done(isListed);
+  }
+
+  private void fetchFailed(String reason, RepairEffects effects) {
+    if (retriesLeft == 0) {
+      failed(reason, effects);
+      return;
+    }
+    retriesLeft--;
+    become(RepairState.IDLE, reason);
+    effects.interrupted(reason, new RepairEvent.Retry(sources));
   }
 
   private void failed(String reason, RepairEffects effects) {

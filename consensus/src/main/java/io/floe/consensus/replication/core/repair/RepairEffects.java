@@ -37,7 +37,10 @@ public interface RepairEffects {
   /// Delete the copy: the metadata does not list it, and has changed since it was last offered.
   void delete();
 
-  /// The try failed; the copy and what it has stay. [RepairEvent.Retry] goes on.
+  /// A fetch failed. Keep the partial copy, and pass `retry` to the core after a pause.
+  void interrupted(String why, RepairEvent.Retry retry);
+
+  /// The attempt failed. Either discard the core, or keep the copy and send [RepairEvent.Retry].
   void failed(String why);
 
   /// The copy is complete and the metadata lists it, or the repair was given up.

@@ -111,6 +111,12 @@ class RepairCoreTest {
         }
 
         @Override
+        public void interrupted(String why, Retry retry) {
+          assertThat(retry.sources()).isEqualTo(SOURCES);
+          lines.add("interrupted");
+        }
+
+        @Override
         public void failed(String why) {
           lines.add("failed");
         }
@@ -297,6 +303,50 @@ class RepairCoreTest {
     assertThat(step(repair, new FetchFailed(1))).containsExactly("failed");
     assertThat(step(repair, fetched(1, 10, 20))).isEmpty();
     assertThat(step(repair, new Retry(SOURCES))).containsExactly("fetch 10 to 30 from 2");
+  }
+
+  /// Has copied the offsets 10 to 20, and awaits the answer to request 2.
+  private RepairCore halfCopied() {
+    RepairCore repair = third();
+    step(repair, new Begin(SOURCES));
+    step(repair, new Prepared());
+    step(repair, fetched(1, 10, 20));
+    return repair;
+  }
+
+  @Test
+  void resumesAPartialCopyAtTheNextSource() {
+    RepairCore repair = halfCopied();
+    assertThat(step(repair, new FetchFailed(2))).containsExactly("interrupted");
+    assertThat(step(repair, fetched(2, 20, 30))).as("a late answer").isEmpty();
+    assertThat(step(repair, new Retry(SOURCES))).containsExactly("fetch 20 to 30 from 2");
+    FetchArrived corrupt = new FetchArrived(new Fetched(3, SEGMENT, 20, 30, 30, 0), false, 0);
+    assertThat(step(repair, corrupt)).containsExactly("interrupted");
+    assertThat(step(repair, new Retry(SOURCES))).containsExactly("fetch 20 to 30 from 1");
+    assertThat(step(repair, fetched(4, 20, 30))).containsExactly("append 20 to 30");
+    assertThat(step(repair, new Durable(30))).containsExactly("finish 30");
+  }
+
+  @Test
+  void givesUpAPartialCopyOnlyAfterFailuresInARow() {
+    RepairCore repair = halfCopied();
+    long request = 2;
+    for (long offset = 20; offset < 22; offset++) {
+      step(repair, fetched(request++, offset, offset + 1));
+      for (int i = 0; i < RepairCore.RETRIES_MAX; i++) {
+        assertThat(step(repair, new FetchFailed(request++))).containsExactly("interrupted");
+        step(repair, new Retry(SOURCES));
+      }
+    }
+    assertThat(step(repair, new FetchFailed(request))).containsExactly("failed");
+  }
+
+  @Test
+  void anInterruptedRepairEndsWithItsSegment() {
+    RepairCore repair = halfCopied();
+    step(repair, new FetchFailed(2));
+    assertThat(step(repair, new Gone())).containsExactly("delete", "done false");
+    assertThat(step(repair, new Retry(SOURCES))).isEmpty();
   }
 
   @Test

@@ -295,6 +295,11 @@ public final class RepairShell implements RepairEffects {
   }
 
   @Override
+  public void interrupted(String why, RepairEvent.Retry retry) {
+    world.after(RETRY_NANOS, node.inThisLife(() -> step(retry)));
+  }
+
+  @Override
   public void failed(String why) {
     if (pull == null) {
       if (isNewReplica && !file().isSealed()) {
