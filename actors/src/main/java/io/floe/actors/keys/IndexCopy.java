@@ -13,8 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Copies the entries of a [RemoteIndex], page by page and at a limited rate.
 ///
+/// A failed copy begins again at the first key, and a large index has thousands of pages. So once a
+/// page has arrived, a failed request is repeated.
+///
 /// Thread-safety: none.
 final class IndexCopy implements Entries {
+  static final int RETRIES_MAX = 8;
+
+  private static final long RETRY_NANOS = 500_000_000;
   private static final long PAGE_BYTES = RemoteIndex.PAGE_ENTRIES * 32L;
   private static final long PAUSE_NANOS = 20_000_000;
 
@@ -44,10 +50,9 @@ final class IndexCopy implements Entries {
         }
         return null;
       }
-      await(() -> System.nanoTime() - dueNanos >= 0);
-      dueNanos = System.nanoTime() + pageNanos;
-      IndexCalls.Found found = source.export(bound);
-      sourcePosition = found.position();
+      IndexCalls.Found found = fetch(bound);
+      // A source that has restarted may be behind its earlier pages.
+      sourcePosition = Math.max(sourcePosition, found.position());
       bound =
           found.entries().size() < RemoteIndex.PAGE_ENTRIES
               ? null
@@ -58,6 +63,21 @@ final class IndexCopy implements Entries {
               .iterator();
     }
     return page.next();
+  }
+
+  private IndexCalls.Found fetch(IndexEntry from) throws IOException {
+    for (int retriesLeft = from.equals(IndexEntry.FIRST) ? 0 : RETRIES_MAX; ; retriesLeft--) {
+      await(() -> System.nanoTime() - dueNanos >= 0);
+      dueNanos = System.nanoTime() + pageNanos;
+      try {
+        return source.export(from);
+      } catch (IOException e) {
+        if (retriesLeft == 0) {
+          throw e;
+        }
+        dueNanos = System.nanoTime() + RETRY_NANOS;
+      }
+    }
   }
 
   private void await(BooleanSupplier condition) throws IOException {
