@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.ClusterEvent;
@@ -150,6 +151,18 @@ public final class FloeNode implements AutoCloseable {
   /// [#close] is still to be called.
   public CompletionStage<Throwable> whenFailed() {
     return parts.failed();
+  }
+
+  /// Throws if the node has stopped by itself, as [#start] would have thrown. A caller that fails
+  /// to start something on the node reports this cause instead of its own.
+  public void requireRunning() throws NodeStartException {
+    if (system.whenTerminated().isCompleted()) {
+      stop.actorsEnded(); // Its callback may not have run yet.
+    }
+    Throwable cause = parts.failed().getNow(null);
+    if (cause != null) {
+      throw NodeStart.startFailure(new ExecutionException(cause));
+    }
   }
 
   /// Stops a node that has listeners: gives the partitions that it writes to others while it still

@@ -20,6 +20,7 @@ import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.quorum.Claim;
+import io.floe.consensus.node.FirstServed;
 import io.floe.consensus.node.HandOver;
 import io.floe.consensus.node.NodeRules;
 import io.floe.consensus.node.NodeStartup;
@@ -158,8 +159,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   private final CrashSignals crashSignals = new CrashSignals();
   private final ClaimFindings claims = new ClaimFindings(System::nanoTime);
 
-  /// The version of the metadata with which the node began to serve.
-  private long firstServedVersion;
+  private @Nullable FirstServed firstServed;
 
   private boolean hasFailed;
 
@@ -245,9 +245,9 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
     }
   }
 
-  /// Every change passes this actor before it is acknowledged, and a record needs a topic.
+  /// Every change passes this actor before it is acknowledged.
   private void onSuperseded(Claim claim) {
-    if (components == null || startup.metadata().version() == firstServedVersion) {
+    if (firstServed == null || firstServed.isUnused(startup.metadata())) {
       parts.identity().markUnused();
       onFatal(
           new NodeRejoinException(
@@ -477,7 +477,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
               cluster.addresses(),
               cluster.reachableNodes());
       components = started;
-      firstServedVersion = startup.metadata().version();
+      firstServed = FirstServed.of(startup.metadata());
       started.log().findings().register(claims);
       started.log().metrics().register(quorumMetrics);
       started.log().metrics().register(crashSignals);

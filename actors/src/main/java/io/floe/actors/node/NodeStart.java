@@ -173,9 +173,7 @@ final class NodeStart {
       started = new FloeNode(settings, system, parts, service, stop);
       return started;
     } catch (ExecutionException e) {
-      throw e.getCause() instanceof NodeStartException refused
-          ? refused
-          : new NodeStartException("the node did not start: " + rootMessage(e), e);
+      throw startFailure(e);
     } catch (TimeoutException e) {
       throw new NodeStartException(
           "the node was not ready within floe.node.start-timeout = "
@@ -189,6 +187,12 @@ final class NodeStart {
         stop.endActors(Duration.ZERO);
       }
     }
+  }
+
+  static NodeStartException startFailure(ExecutionException stopped) {
+    return stopped.getCause() instanceof NodeStartException refused
+        ? refused
+        : new NodeStartException("the node did not start: " + rootMessage(stopped), stopped);
   }
 
   private ActorSystem<NodeGuardian.Command> createSystem() throws NodeStartException {

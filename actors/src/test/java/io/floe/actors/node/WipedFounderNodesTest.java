@@ -4,11 +4,17 @@ import static io.floe.actors.node.ThreeNodes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.floe.api.Caller;
+import io.floe.api.admin.SecurityAdmin.Precondition;
+import io.floe.api.admin.SecurityAdmin.UserChange;
+import io.floe.model.security.ScramCredential;
+import io.floe.model.security.ScramMechanism;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,6 +53,7 @@ class WipedFounderNodesTest {
 
       three.wipe(1);
       three.restart(1, CONFIG);
+      createFirstUser(node(three, 1));
       assertThat(failureWhenTheOthersStart(three)).isInstanceOf(NodeRejoinException.class);
       three.restart(1, CONFIG);
       assertThat(node(three, 1).clusterId()).isEqualTo(clusterId);
@@ -55,6 +62,15 @@ class WipedFounderNodesTest {
         var _ = eventually(() -> node.isMember() ? node : null);
       }
     }
+  }
+
+  /// As a secured node does whenever it founds a cluster.
+  private static void createFirstUser(FloeNode node) throws Exception {
+    byte[] key = new byte[32];
+    var credential = new ScramCredential(ScramMechanism.SHA_256, 4096, key, key, key);
+    var change = new UserChange("admin", Precondition.FIRST_USER, List.of(credential), Set.of());
+    node.log().admin().security().alterUser(Caller.NODE, change, false).toCompletableFuture().get();
+    assertThat(node.log().log().metadata().security().users()).containsKey("admin");
   }
 
   private static Throwable failureWhenTheOthersStart(ThreeNodes three) throws Exception {

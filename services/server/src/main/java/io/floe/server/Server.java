@@ -88,6 +88,11 @@ public final class Server implements AutoCloseable {
       serve(listeners, api);
       isStarted = true;
       return new Server(node, api, listeners, mirrors, settings);
+    } catch (NodeStartException | RuntimeException e) {
+      if (node != null) {
+        node.requireRunning();
+      }
+      throw e;
     } finally {
       if (!isStarted) {
         if (mirrors != null) {
