@@ -16,11 +16,11 @@ import io.floe.actors.replication.ScrubSettings;
 import io.floe.actors.tiering.TieringSettings;
 import io.floe.api.jobs.Jobs;
 import io.floe.consensus.BrokenInvariant;
+import io.floe.consensus.metadata.core.ClusterUse;
 import io.floe.consensus.metadata.core.CommandResult;
 import io.floe.consensus.metadata.core.Decision;
 import io.floe.consensus.metadata.core.MetadataCommand;
 import io.floe.consensus.metadata.quorum.Claim;
-import io.floe.consensus.node.FirstServed;
 import io.floe.consensus.node.HandOver;
 import io.floe.consensus.node.NodeRules;
 import io.floe.consensus.node.NodeStartup;
@@ -159,7 +159,8 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   private final CrashSignals crashSignals = new CrashSignals();
   private final ClaimFindings claims = new ClaimFindings(System::nanoTime);
 
-  private @Nullable FirstServed firstServed;
+  /// Whether a client has changed the metadata since the node began to serve.
+  private boolean isUsed;
 
   private boolean hasFailed;
 
@@ -247,7 +248,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
 
   /// Every change passes this actor before it is acknowledged.
   private void onSuperseded(Claim claim) {
-    if (firstServed == null || firstServed.isUnused(startup.metadata())) {
+    if (!isUsed) {
       parts.identity().markUnused();
       onFatal(
           new NodeRejoinException(
@@ -287,6 +288,11 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
   private void onApplied(List<AppliedEntry> entries) {
     if (components != null) {
       components.applied(entries);
+      MetadataState before = startup.metadata();
+      for (AppliedEntry entry : entries) {
+        isUsed = isUsed || ClusterUse.isUse(before, entry.events());
+        before = entry.state();
+      }
     }
     for (AppliedEntry entry : entries) {
       if (entry.replyTo() != null) {
@@ -477,7 +483,6 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
               cluster.addresses(),
               cluster.reachableNodes());
       components = started;
-      firstServed = FirstServed.of(startup.metadata());
       started.log().findings().register(claims);
       started.log().metrics().register(quorumMetrics);
       started.log().metrics().register(crashSignals);

@@ -21,7 +21,6 @@ import io.floe.consensus.metadata.core.MetadataCommand.AlterUser;
 import io.floe.consensus.metadata.core.MetadataCommand.CreateAcls;
 import io.floe.consensus.metadata.core.MetadataCommand.DeleteAcls;
 import io.floe.consensus.metadata.core.MetadataCommand.RaiseFeatureLevel;
-import io.floe.consensus.node.FirstServed;
 import io.floe.consensus.raft.core.RaftSettings;
 import io.floe.model.bytes.MalformedBytes;
 import io.floe.model.metadata.FeatureLevel;
@@ -106,28 +105,6 @@ class SecurityCommandsTest {
     Refusal refusal = cluster.refuse(command);
     assertThat(refusal.reason()).as(refusal.message()).isEqualTo(reason);
     assertThat(refusal.message()).contains(message).hasSizeLessThan(400).doesNotContain("\n");
-  }
-
-  @Test
-  void firstUserAloneLeavesAClusterUnused() {
-    FirstServed start = FirstServed.of(cluster.state);
-    assertThat(start.isUnused(cluster.state)).isTrue();
-
-    cluster.accept(set("admin", FIRST_USER, credential(SHA_256, 1)));
-    assertThat(start.isUnused(cluster.state)).isTrue();
-
-    FirstServed later = FirstServed.of(cluster.state);
-    assertThat(later.isUnused(cluster.state)).isTrue();
-    cluster.accept(set("admin", EXISTING_USER, credential(SHA_256, 2)));
-    assertThat(start.isUnused(cluster.state)).isFalse();
-    assertThat(later.isUnused(cluster.state)).isFalse();
-  }
-
-  @Test
-  void userThatAClientCreatedMakesAClusterUsed() {
-    FirstServed start = FirstServed.of(cluster.state);
-    cluster.accept(create("admin"));
-    assertThat(start.isUnused(cluster.state)).isFalse();
   }
 
   @Test
