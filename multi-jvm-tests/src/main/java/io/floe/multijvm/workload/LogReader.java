@@ -150,7 +150,8 @@ final class LogReader {
 
   /// Reads everything into the history, one event for each partition.
   ///
-  /// @throws IOException when it does not come to the ends in time
+  /// @param limit for a read that stands still; the whole read takes longer after a longer run
+  /// @throws IOException if no record arrives within the limit before the ends are reached
   static void readAll(
       String process,
       Endpoint bootstrap,
@@ -173,12 +174,17 @@ final class LogReader {
       ends.putAll(consumer.endOffsets(partitions, limit));
       while (partitions.stream().anyMatch(p -> consumer.position(p) < ends.getOrDefault(p, 0L))) {
         if (System.nanoTime() > end) {
-          throw new IOException("reading back came to no end, the ends are " + ends);
+          List<String> positions =
+              partitions.stream().map(p -> p + "=" + consumer.position(p)).toList();
+          throw new IOException("reading back stalled at " + positions + "; the ends are " + ends);
         }
         ConsumerRecords<byte[], byte[]> polled = consumer.poll(Duration.ofMillis(500));
         for (TopicPartition partition : polled.partitions()) {
           all.computeIfAbsent(partition, any -> new ArrayList<>())
               .addAll(polled.records(partition));
+          if (polled.records(partition).getFirst().offset() < ends.getOrDefault(partition, 0L)) {
+            end = System.nanoTime() + limit.toNanos();
+          }
         }
       }
     } catch (KafkaException e) {
