@@ -39,9 +39,10 @@ class PlantedClusterBugsSimulationTest {
           ClusterSimulation.Special.UNINFORMED_WRITERS;
       case HANDOVER_NOT_REPEATED_AFTER_A_ROLL -> ClusterSimulation.Special.HANDOVERS;
       case UNSYNCED_NOT_IN_DOUBT -> ClusterSimulation.Special.WRITTEN;
+      // Most repairs resume, so it takes many for one to fail when nothing else causes a plan.
+      case NO_PLAN_AFTER_A_REPAIR_BACKOFF -> ClusterSimulation.Special.ASSIGNMENTS;
       case WRITER_NOT_STOPPED_BY_A_FENCE,
           DOWN_REPLICA_COUNTED_AS_LOST,
-          NO_PLAN_AFTER_A_REPAIR_BACKOFF,
           BELOW_QUORUM_WITHOUT_DAMAGE ->
           ClusterSimulation.Special.HARD_SEALS;
       // No other replica can make up for the mistake.
@@ -94,7 +95,7 @@ class PlantedClusterBugsSimulationTest {
       case DOWN_REPLICA_COUNTED_AS_LOST -> 10;
       case BELOW_QUORUM_WITHOUT_DAMAGE -> 10;
       case NO_PLAN_AFTER_A_LIVENESS_CHANGE -> 2;
-      case NO_PLAN_AFTER_A_REPAIR_BACKOFF -> 124;
+      case NO_PLAN_AFTER_A_REPAIR_BACKOFF -> 50;
       case DAMAGE_FORGOTTEN_AFTER_A_FAILED_REPAIR -> 5;
       case SEALED_BELOW_THE_DURABLE_END -> 3;
       case TORN_BATCH_KEPT -> 28;
