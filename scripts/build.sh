@@ -8,8 +8,8 @@ maven_jit=-XX:TieredStopAtLevel=1
 # Replaces this shell with Maven, so that a caller in the background gets its process id.
 exec_maven() {
   command -v mvn >/dev/null ||
-    fail "Floe is built with Maven 3.8 or newer, and there is no mvn on the PATH" \
-      "install it, e.g.: sudo apt-get install maven"
+    fail "Floe is built with Maven 3.10 or newer, and there is no mvn on the PATH" \
+      "install it, e.g.: sdk install maven"
   [[ -x $FOUND_JDK/bin/javac ]] ||
     fail "$FOUND_JDK has no compiler: building needs a JDK, not a JRE" \
       "set FLOE_JAVA_HOME to a JDK $JDK_MAJOR"

@@ -10,8 +10,8 @@ has_console_tools() {
 # Prints why the checks cannot run here, or nothing if they can.
 console_check_obstacle() {
   if ! command -v npm >/dev/null ||
-    ! node -e 'process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)' 2>/dev/null; then
-    printf 'they need npm and Node.js 20 or later'
+    ! node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)' 2>/dev/null; then
+    printf 'they need npm and Node.js 26 or later'
   elif [[ ${FLOE_NO_INSTALL:-0} == 1 ]] && ! has_console_tools; then
     printf 'FLOE_NO_INSTALL=1 forbids installing their tools with npm ci'
   fi

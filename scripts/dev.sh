@@ -20,7 +20,7 @@ Tasks for contributors; each prints the command that it runs.
   shards                  the shard of each test class
   processes [TEST]        tests with real processes (multi-jvm-tests)
   bugs [NAME...]          plant each bug of tooling/checks/planted-bugs, and check that a test fails
-  console                 type-check, lint and unit-test the web console (needs Node.js 20)
+  console                 type-check, lint and unit-test the web console (needs Node.js 26)
   sim [--raft|--cluster] --seed N
                           the seeded simulation of the metadata group (--raft) or of the data plane
                           of a cluster (--cluster, the default):

@@ -215,16 +215,18 @@ ensure_chromium() {
 ensure_python_packages() {
   local requirements=$CHECKOUT/multi-jvm-tests/src/test/python/$2
   local home=$WORK_DIR/$3 log=$WORK_DIR/install.log
-  if [[ ${FLOE_NO_INSTALL:-0} == 1 ]] || ! command -v python3 >/dev/null ||
-    cmp -s "$requirements" "$home/requirements.txt"; then
-    return 0
-  fi
+  [[ ${FLOE_NO_INSTALL:-0} != 1 ]] && command -v python3 >/dev/null || return 0
+  # Compiled packages work with one version of Python only.
+  local wanted
+  wanted=$(cd -- "$CHECKOUT" && python3 --version && cat -- "$requirements") || return 0
+  [[ $wanted != "$(cat -- "$home/installed.txt" 2>/dev/null)" ]] || return 0
   printf 'floe: installing %s in %s (FLOE_NO_INSTALL=1 forbids it) …\n' "$1" "$home" >&2
   mkdir -p -- "$WORK_DIR"
   rm -rf -- "$home"
-  if timeout --foreground 300 python3 -m pip install -q --target "$home" \
-    -r "$requirements" >>"$log" 2>&1 </dev/null 9>&-; then
-    cp -- "$requirements" "$home/requirements.txt"
+  # In the checkout, .python-version selects the interpreter.
+  if (cd -- "$CHECKOUT" && timeout --foreground 300 python3 -m pip install -q --target "$home" \
+    -r "$requirements") >>"$log" 2>&1 </dev/null 9>&-; then
+    printf '%s\n' "$wanted" >"$home/installed.txt"
   else
     rm -rf -- "$home"
     printf 'floe: could not install %s; see %s\n' "$1" "$log" >&2

@@ -40,7 +40,7 @@ enum QueryEngine {
   record Results(JsonNode example, JsonNode tables) {}
 
   static boolean areInstalled() {
-    return Files.exists(Launcher.home().resolve("target/engines/requirements.txt"));
+    return Files.exists(Launcher.home().resolve("target/engines/installed.txt"));
   }
 
   /// Runs the guide's example, and then reads these tables.

@@ -24,7 +24,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
-import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.status.CountersReader;
@@ -52,9 +51,6 @@ final class MediaPlane implements AutoCloseable {
   private static final Duration LINGER = Duration.ofSeconds(1);
 
   private static final long SENT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-
-  private static final long NAMES_PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
-  private static final long NAMES_PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
   /// Never the wall clock: a jump of it would look like a driver that stood still.
   private static final EpochClock STEADY_CLOCK = steadyClock();
@@ -148,10 +144,8 @@ final class MediaPlane implements AutoCloseable {
         .dirDeleteOnStart(true)
         .dirDeleteOnShutdown(true)
         .warnIfDirectoryExists(false)
+        // This thread would also resolve host names, so publications are given IP addresses.
         .threadingMode(ThreadingMode.SHARED)
-        // It only finds addresses of hosts.
-        .asyncExecutorIdleStrategy(
-            new BackoffIdleStrategy(1, 1, NAMES_PAUSE_NANOS_MIN, NAMES_PAUSE_NANOS_MAX))
         .sharedThreadFactory(
             task -> {
               Thread thread = new Thread(task);
@@ -297,7 +291,8 @@ final class MediaPlane implements AutoCloseable {
     return driver.context().initialWindowLength();
   }
 
-  /// @return null while it is not ready
+  /// The publication of a registration, or null while it is not ready.
+  ///
   /// @throws RegistrationException when the driver refused it: no space, no route
   @Nullable ExclusivePublication publication(long registration) {
     return aeron.getExclusivePublication(registration);

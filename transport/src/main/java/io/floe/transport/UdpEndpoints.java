@@ -54,6 +54,8 @@ final class UdpEndpoints implements IdleStrategy {
         .sharedIdleStrategy(this)
         // Polling a socket that is not readable costs no system call.
         .sendToStatusMessagePollRatio(1)
+        // SendWindow needs status messages and NAKs without delay, also while data keeps arriving.
+        .receiverPollToSlowWorkRatio(1)
         .unicastFlowControlSupplier(this::newFlow)
         .nakUnicastDelayNs(NAK_DELAY_NANOS)
         .nakUnicastRetryDelayRatio(NAK_RETRY_NANOS / NAK_DELAY_NANOS)

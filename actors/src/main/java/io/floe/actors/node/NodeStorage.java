@@ -85,7 +85,7 @@ record NodeStorage(
   private static void prepareCodecs(Path dataDir) {
     if (!NativeCodecs.prepare(dataDir)) {
       LOG.warn(
-          "snappy and zstd may be unavailable: their native libraries can be run neither from"
+          "zstd may be unavailable, and snappy slow: their native libraries can be run neither from"
               + " java.io.tmpdir ({}) nor from the data directory; set java.io.tmpdir to a writable"
               + " directory that is not mounted noexec",
           TemporaryDirectories.standard());

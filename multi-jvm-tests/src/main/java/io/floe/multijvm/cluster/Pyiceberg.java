@@ -36,7 +36,7 @@ public record Pyiceberg(Path directory, Map<String, ?> properties) {
 
   public static boolean isInstalled() {
     // This file is copied last.
-    return Files.exists(packages().resolve("requirements.txt"));
+    return Files.exists(packages().resolve("installed.txt"));
   }
 
   /// A command prefix that hides the user's proxies, credentials and catalogs from a reader, and

@@ -15,9 +15,10 @@ import org.xerial.snappy.SnappyError;
 /// Makes the native libraries of snappy and zstd loadable on hosts with a restricted temporary
 /// directory.
 ///
-/// Both unpack themselves into `java.io.tmpdir` at their first use, and snappy cannot try again
-/// after a failure. If that directory is read-only or mounted `noexec`, they are loaded here from a
-/// private directory elsewhere, which is removed at once. LZ4 falls back to Java code by itself.
+/// Both unpack themselves into `java.io.tmpdir` at their first use, and snappy stays with its
+/// slower Java code after a failure. If that directory is read-only or mounted `noexec`, they are
+/// loaded here from a private directory elsewhere, which is removed at once. LZ4 falls back to Java
+/// code by itself.
 ///
 /// Thread-safety: any thread.
 public final class NativeCodecs {

@@ -212,39 +212,52 @@ class RecordValidationTest {
     entered.acquire();
   }
 
-  /// Loads the codec classes again, in a class loader that cannot find their native libraries.
-  @ParameterizedTest
-  @EnumSource(names = {"ZSTD", "SNAPPY"})
-  void reportsANativeLibraryThatCannotBeLoaded(Compression compression) throws Exception {
-    URL[] path =
-        Stream.of(BatchReader.class, Zstd.class, Snappy.class, net.jpountz.lz4.LZ4Factory.class)
-            .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
-            .toArray(URL[]::new);
-    try (URLClassLoader loader =
-        new URLClassLoader(path, ClassLoader.getPlatformClassLoader()) {
-          @Override
-          public @Nullable URL findResource(String name) {
-            return Arrays.asList("so", "dylib").contains(name.substring(name.lastIndexOf('.') + 1))
-                ? null
-                : super.findResource(name);
-          }
-        }) {
-      Class<?> rules = loader.loadClass(RecordRules.class.getName());
-      Object none = rules.getField("NONE").get(null);
-      var check =
-          loader
-              .loadClass(RecordValidation.class.getName())
-              .getMethod("check", ByteBuffer.class, int.class, rules);
+  @Test
+  void reportsANativeLibraryThatCannotBeLoaded() throws Exception {
+    try (URLClassLoader loader = withoutNativeLibraries()) {
       // The first use fails in a class initializer, later ones with NoClassDefFoundError.
       for (int use = 0; use < 2; use++) {
-        assertThatThrownBy(() -> check.invoke(null, batch(compression, _ -> {}), 0, none))
+        assertThatThrownBy(() -> checkIn(loader, Compression.ZSTD))
             .cause()
-            .hasMessageContaining("the " + compression + " library cannot be loaded")
+            .hasMessageContaining("the ZSTD library cannot be loaded")
             .satisfies(
                 e ->
                     assertThat(e.getClass().getName())
                         .isEqualTo(CodecUnavailableException.class.getName()));
       }
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SNAPPY", "LZ4"})
+  void fallsBackToJavaCodeWithoutANativeLibrary(Compression compression) throws Exception {
+    try (URLClassLoader loader = withoutNativeLibraries()) {
+      assertThat(checkIn(loader, compression).getClass().getName())
+          .isEqualTo(RecordValidation.Valid.class.getName());
+    }
+  }
+
+  /// Loads the codec classes again, and cannot find their native libraries.
+  private static URLClassLoader withoutNativeLibraries() {
+    URL[] path =
+        Stream.of(BatchReader.class, Zstd.class, Snappy.class, net.jpountz.lz4.LZ4Factory.class)
+            .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+            .toArray(URL[]::new);
+    return new URLClassLoader(path, ClassLoader.getPlatformClassLoader()) {
+      @Override
+      public @Nullable URL findResource(String name) {
+        return Arrays.asList("so", "dylib").contains(name.substring(name.lastIndexOf('.') + 1))
+            ? null
+            : super.findResource(name);
+      }
+    };
+  }
+
+  private static Object checkIn(ClassLoader loader, Compression compression) throws Exception {
+    Class<?> rules = loader.loadClass(RecordRules.class.getName());
+    return loader
+        .loadClass(RecordValidation.class.getName())
+        .getMethod("check", ByteBuffer.class, int.class, rules)
+        .invoke(null, batch(compression, _ -> {}), 0, rules.getField("NONE").get(null));
   }
 }

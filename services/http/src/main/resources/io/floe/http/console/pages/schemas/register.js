@@ -22,7 +22,7 @@ export function registerSchema({ name, format: firstFormat, text }) {
     isWide: true,
     preview: async (signal) => {
       if (schema.value.trim() === '') return { effect: muted('Paste a schema to check it.') };
-      const request = { path: { subject: subject.value.trim() }, body: { format: /** @type {keyof FORMATS} */ (format.value), schema: schema.value } };
+      const request = { path: { subject: subject.value.trim() }, body: { format: /** @type {keyof typeof FORMATS} */ (format.value), schema: schema.value } };
       const { incompatibilities, warnings } = await api('post', '/v1/subjects/{subject}/versions', { ...request, query: { dryRun: true }, signal });
       if (incompatibilities.length > 0) {
         return { effect: notice('critical', h('strong', {}, 'Not compatible.'), incompatibilities.map((each) => h('div', {}, sentence(oneLine(each))))) };
