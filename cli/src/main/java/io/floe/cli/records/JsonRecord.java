@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.floe.adminclient.RemoteHeader;
 import io.floe.model.Spelling;
+import io.floe.schemas.format.UnpairedSurrogates;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -99,7 +100,7 @@ final class JsonRecord {
 
   /// Errors: `IllegalArgumentException` that says what is wrong.
   static JsonRecord parse(String line) throws IOException {
-    try (JsonParser json = FACTORY.createParser(line)) {
+    try (JsonParser json = FACTORY.createParser(UnpairedSurrogates.unescape(line))) {
       if (json.nextToken() != JsonToken.START_OBJECT) {
         throw invalid("it is not a JSON object; write one on each line, as jq -c '.[]' does");
       }

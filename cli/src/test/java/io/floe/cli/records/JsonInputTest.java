@@ -67,6 +67,15 @@ final class JsonInputTest {
   }
 
   @Test
+  void readsDecodedDataWithAnUnpairedSurrogateInAName() throws IOException {
+    String line = "{\"decodedValue\":{\"data\":{\"\\ud800\":1}},\"value\":\"v\"}";
+    JsonInput input = input(line, UTF_8, null);
+
+    assertThat(input.next()).isTrue();
+    assertThat(input.value()).isEqualTo("v".getBytes(UTF_8));
+  }
+
+  @Test
   void readsTheLargestBinaryValue() throws IOException {
     byte[] value = new byte[16 << 20];
     Arrays.fill(value, (byte) -1);

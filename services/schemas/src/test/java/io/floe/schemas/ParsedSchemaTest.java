@@ -70,6 +70,14 @@ final class ParsedSchemaTest {
         .containsPattern("more than \\d+ (levels|deep)");
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"AVRO", "JSON"})
+  void acceptsTheEscapeOfAnUnpairedSurrogateInAName(SchemaFormat format) {
+    String text = text(format).replaceFirst("'type'", "'x\\\\ud800': 1, 'type'");
+    assertThat(parse(format, text).fingerprint())
+        .isNotEqualTo(parse(format, text(format)).fingerprint());
+  }
+
   @Test
   void theFingerprintCoversWhatAReferenceHolds() {
     assertThat(json("{'$ref': 'a'}", "a", json("{'type': 'string'}")).fingerprint())

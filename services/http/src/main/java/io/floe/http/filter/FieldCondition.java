@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
+import io.floe.schemas.format.UnpairedSurrogates;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
@@ -68,6 +69,16 @@ final class FieldCondition {
       return false;
     }
     try (JsonParser in = JSON.createParser(copy, 0, length)) {
+      in.nextToken();
+      return holdsAt(in, 0, ignoresCase);
+    } catch (IOException | NumberFormatException _) {
+      String text = UnpairedSurrogates.unescape(copy, length);
+      return text != null && holdsInText(text, ignoresCase);
+    }
+  }
+
+  private boolean holdsInText(String json, boolean ignoresCase) {
+    try (JsonParser in = JSON.createParser(json)) {
       in.nextToken();
       return holdsAt(in, 0, ignoresCase);
     } catch (IOException | NumberFormatException _) {

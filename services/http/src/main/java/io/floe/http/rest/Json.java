@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.floe.schemas.format.UnpairedSurrogates;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -61,7 +62,7 @@ public final class Json {
 
   private static JsonNode parse(byte[] json, boolean mayQuote) {
     try {
-      return Codec.MAPPER.readTree(json);
+      return readTree(json);
     } catch (JsonProcessingException e) {
       JsonLocation at = e.getLocation();
       String where =
@@ -73,6 +74,18 @@ public final class Json {
       throw malformed(mayQuote ? where + ": " + what : where);
     } catch (IOException e) {
       throw malformed(mayQuote ? ": " + e.getMessage() : "");
+    }
+  }
+
+  private static JsonNode readTree(byte[] json) throws IOException {
+    try {
+      return Codec.MAPPER.readTree(json);
+    } catch (JsonProcessingException e) {
+      String text = UnpairedSurrogates.unescape(json, json.length);
+      if (text == null) {
+        throw e;
+      }
+      return Codec.MAPPER.readTree(text);
     }
   }
 

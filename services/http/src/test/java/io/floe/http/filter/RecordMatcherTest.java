@@ -113,6 +113,13 @@ class RecordMatcherTest {
   }
 
   @Test
+  void findsAFieldAfterANameWithAnUnpairedSurrogate() {
+    String json = "\ufeff{\"cut\\ud83d\":1,\"id\":\"\\ud83d\\ude00\"}";
+    assertThat(holds("id=😀", json)).isTrue();
+    assertThat(holds("id=1", json)).isFalse();
+  }
+
+  @Test
   void refusesAComparisonInsteadOfFindingNothing() {
     for (String field : List.of("price>5", "price>=5", "a!=b", "a==b", "=b", ".")) {
       assertThatThrownBy(() -> new RecordFilter(null, null, List.of(), List.of(field), true))

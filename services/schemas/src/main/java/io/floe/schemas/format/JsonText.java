@@ -45,7 +45,11 @@ public final class JsonText {
   /// Allows comments, as Avro's own parser does. Errors: `SchemaRefusal`, with line and column.
   public static JsonNode parseSchema(String text) {
     try {
-      return checked(MAPPER.reader().with(JsonReadFeature.ALLOW_JAVA_COMMENTS).readTree(text));
+      return checked(
+          MAPPER
+              .reader()
+              .with(JsonReadFeature.ALLOW_JAVA_COMMENTS)
+              .readTree(UnpairedSurrogates.unescape(text)));
     } catch (JsonProcessingException e) {
       throw Messages.invalid(describe(e));
     } catch (InvalidValue e) {
@@ -62,7 +66,10 @@ public final class JsonText {
   public static JsonNode parseValue(String text, JsonNodeFactory nodes) {
     try {
       return checked(
-          MAPPER.reader(nodes).with(StreamReadFeature.STRICT_DUPLICATE_DETECTION).readTree(text));
+          MAPPER
+              .reader(nodes)
+              .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+              .readTree(UnpairedSurrogates.unescape(text)));
     } catch (JsonProcessingException e) {
       throw new InvalidValue(describe(e));
     } catch (NumberFormatException _) {
@@ -75,7 +82,7 @@ public final class JsonText {
     if (text.length() < 2L * valuesMax) {
       return;
     }
-    try (JsonParser in = MAPPER.createParser(text)) {
+    try (JsonParser in = MAPPER.createParser(UnpairedSurrogates.unescape(text))) {
       int count = 0;
       for (JsonToken token = in.nextValue(); token != null; token = in.nextValue()) {
         if (!token.isStructEnd() && ++count > valuesMax) {
@@ -101,7 +108,7 @@ public final class JsonText {
 
   /// Copies one JSON value, without building it in memory. Errors: [InvalidValue].
   public static void copy(String text, JsonGenerator out) throws IOException {
-    try (JsonParser in = MAPPER.createParser(text)) {
+    try (JsonParser in = MAPPER.createParser(UnpairedSurrogates.unescape(text))) {
       do {
         if (in.nextToken() == null) {
           throw new InvalidValue("it is empty");

@@ -2,6 +2,7 @@ package io.floe.schemas.shape;
 
 import io.floe.schemas.format.InvalidValue;
 import io.floe.schemas.format.Shape;
+import io.floe.schemas.format.UnpairedSurrogates;
 import io.floe.schemas.format.ValueBudget;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,7 +14,8 @@ public record ConnectEnvelope(String schema, String payload) {
   private static final String BEFORE_PAYLOAD = ",\"payload\":";
 
   /// Null unless the text is an object with exactly these properties. Errors: [InvalidValue].
-  public static @Nullable ConnectEnvelope split(String text) {
+  public static @Nullable ConnectEnvelope split(String json) {
+    String text = UnpairedSurrogates.unescape(json);
     Map<String, String> parts = new HashMap<>();
     boolean hasNothingElse =
         JsonTrees.scan(

@@ -14,6 +14,7 @@ import io.floe.schemas.format.FormatLimits;
 import io.floe.schemas.format.InvalidValue;
 import io.floe.schemas.format.JsonText;
 import io.floe.schemas.format.Messages;
+import io.floe.schemas.format.UnpairedSurrogates;
 import io.floe.schemas.format.ValueBudget;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -50,8 +51,9 @@ public final class JsonTrees {
     return scan(text, in -> atEnd(in.skipChildren(), text));
   }
 
+  /// The parser's offsets refer to what [UnpairedSurrogates#unescape(String)] makes of the text.
   public static <T> T scan(String text, Scan<T> scan) {
-    try (JsonParser in = FACTORY.createParser(text)) {
+    try (JsonParser in = FACTORY.createParser(UnpairedSurrogates.unescape(text))) {
       if (in.nextToken() == null) {
         throw new InvalidValue("it is empty");
       }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.floe.http.rest.Problem;
+import io.floe.schemas.format.UnpairedSurrogates;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -29,7 +30,7 @@ final class JsonSources {
   ///
   /// @param body a valid JSON object
   static Map<String, byte[]> of(byte[] body) {
-    try (JsonParser parser = FACTORY.createParser(body)) {
+    try (JsonParser parser = FACTORY.createParser(UnpairedSurrogates.mask(body))) {
       parser.nextToken();
       if (parser.currentTokenLocation().getByteOffset() < 0) {
         throw Problem.invalid("body", "must be UTF-8 to embed JSON");

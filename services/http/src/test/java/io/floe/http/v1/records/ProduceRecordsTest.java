@@ -37,7 +37,7 @@ class ProduceRecordsTest {
   void storesTextBase64AndEmbeddedJsonExactly() {
     TestTopic topic = TestTopic.create(1, "retention.ms", "-1");
     String embedded =
-        "{ \"é\": [1.10, 1e400, 123456789012345678901234567890], \"value\":\"\\u0041\" }";
+        "{ \"é\": [1.10, 1e400, 123456789012345678901234567890], \"\\ud800\":0, \"value\":\"\\u0041\" }";
     String body =
         """
         {"records": [
