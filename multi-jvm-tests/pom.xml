@@ -85,6 +85,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <!-- Failsafe itself ignores -DskipTests. -->
+          <skipITs>${skipTests}</skipITs>
           <argLine>"@${floe.jvm.options}" -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
           <forkCount>${floe.test.process-forks}</forkCount>
           <runOrder>alphabetical</runOrder>

@@ -211,21 +211,23 @@ ensure_chromium() {
 }
 
 # Installs the Python packages that the tests' file $2 pins into target/$3, if Python is there and
-# that is allowed. $1 names them for the user. Without them their tests are skipped.
+# that is allowed, with a link `python3` to their interpreter. $1 names them for the user. Without
+# them their tests are skipped.
 ensure_python_packages() {
   local requirements=$CHECKOUT/multi-jvm-tests/src/test/python/$2
   local home=$WORK_DIR/$3 log=$WORK_DIR/install.log
   [[ ${FLOE_NO_INSTALL:-0} != 1 ]] && command -v python3 >/dev/null || return 0
-  # Compiled packages work with one version of Python only.
-  local wanted
-  wanted=$(cd -- "$CHECKOUT" && python3 --version && cat -- "$requirements") || return 0
+  # Compiled packages work with one version of Python only: that of the checkout's .python-version.
+  local python wanted
+  python=$(cd -- "$CHECKOUT" && python3 -c 'import sys; print(sys.executable)') || return 0
+  wanted=$(printf '%s\n' "$python" && "$python" --version && cat -- "$requirements") || return 0
   [[ $wanted != "$(cat -- "$home/installed.txt" 2>/dev/null)" ]] || return 0
   printf 'floe: installing %s in %s (FLOE_NO_INSTALL=1 forbids it) …\n' "$1" "$home" >&2
   mkdir -p -- "$WORK_DIR"
   rm -rf -- "$home"
-  # In the checkout, .python-version selects the interpreter.
-  if (cd -- "$CHECKOUT" && timeout --foreground 300 python3 -m pip install -q --target "$home" \
-    -r "$requirements") >>"$log" 2>&1 </dev/null 9>&-; then
+  if timeout --foreground 300 "$python" -m pip install -q --target "$home" \
+    -r "$requirements" >>"$log" 2>&1 </dev/null 9>&-; then
+    ln -s -- "$python" "$home/python3"
     printf '%s\n' "$wanted" >"$home/installed.txt"
   else
     rm -rf -- "$home"

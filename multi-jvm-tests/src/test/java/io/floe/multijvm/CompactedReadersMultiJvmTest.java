@@ -299,7 +299,13 @@ final class CompactedReadersMultiJvmTest {
     assumeTrue(Files.exists(packages), "the Python clients are not installed");
     String program = PROGRAMS.resolve("python/consume.py").toString();
     assertReads(
-        starts(), node.kafka(), "env", "PYTHONPATH=" + packages, "python3", program, library);
+        starts(),
+        node.kafka(),
+        "env",
+        "PYTHONPATH=" + packages,
+        packages + "/python3",
+        program,
+        library);
   }
 
   @ParameterizedTest

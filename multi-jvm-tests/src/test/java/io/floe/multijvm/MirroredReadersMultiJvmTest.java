@@ -182,7 +182,7 @@ final class MirroredReadersMultiJvmTest {
                   Stream.of(
                       "env",
                       "PYTHONPATH=" + INSTALLED.resolve("python"),
-                      "python3",
+                      INSTALLED.resolve("python/python3").toString(),
                       python,
                       library),
                   where.stream())

@@ -54,7 +54,8 @@ enum QueryEngine {
         "PYTHONPATH=%1$s/target/engines:%1$s/target/pyiceberg:%1$s/multi-jvm-tests/src/main/python"
             .formatted(Launcher.home()));
     Path script = Launcher.home().resolve("multi-jvm-tests/src/test/python/query_engine.py");
-    command.addAll(List.of("python3", "-B", script.toString(), name().toLowerCase(Locale.ROOT)));
+    command.add(Launcher.home().resolve("target/engines/python3").toString());
+    command.addAll(List.of("-B", script.toString(), name().toLowerCase(Locale.ROOT)));
     command.addAll(example);
     tables.forEach(table -> command.add("SELECT * FROM " + tableFormat.formatted(table)));
     JsonNode results = Pyiceberg.JSON.readTree(Commands.run("", command, LIMIT).ok().out());

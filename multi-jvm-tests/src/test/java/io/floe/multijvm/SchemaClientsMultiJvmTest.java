@@ -154,7 +154,7 @@ final class SchemaClientsMultiJvmTest {
             List.of(
                 "env",
                 "PYTHONPATH=" + INSTALLED.resolve("python"),
-                "python3",
+                INSTALLED.resolve("python/python3").toString(),
                 SOURCES.resolve("python/schema_client.py").toString()));
     command.addAll(List.of(bootstrap, urls, action));
     IntStream.of(numbers).forEach(number -> command.add(Integer.toString(number)));

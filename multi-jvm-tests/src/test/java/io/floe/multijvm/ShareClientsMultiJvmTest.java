@@ -72,7 +72,8 @@ final class ShareClientsMultiJvmTest {
     Path packages = INSTALLED.resolve("python");
     assumeTrue(Files.exists(packages), "the Python clients are not installed");
     Path program = Launcher.home().resolve("multi-jvm-tests/src/test/python/queue_worker.py");
-    assertWorksInKeyOrder("env", "PYTHONPATH=" + packages, "python3", program.toString());
+    assertWorksInKeyOrder(
+        "env", "PYTHONPATH=" + packages, packages + "/python3", program.toString());
   }
 
   @Test

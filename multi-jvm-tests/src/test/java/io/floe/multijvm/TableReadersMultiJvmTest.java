@@ -177,7 +177,7 @@ final class TableReadersMultiJvmTest {
     Path script = Launcher.home().resolve("multi-jvm-tests/src/test/python/table_producer.py");
     for (int version = 1; version <= 2; version++) {
       List<String> command = new ArrayList<>(Pyiceberg.isolated(directory));
-      command.addAll(List.of("PYTHONPATH=" + CLIENTS, "python3", script.toString()));
+      command.addAll(List.of("PYTHONPATH=" + CLIENTS, CLIENTS + "/python3", script.toString()));
       command.addAll(
           List.of(nodes.bootstrap(), "http://" + http + "/registry", Integer.toString(version)));
       List<String> outcomes = new ArrayList<>();

@@ -80,7 +80,7 @@ final class TaggedProducersMultiJvmTest {
         "librdkafka",
         "env",
         "PYTHONPATH=" + INSTALLED.resolve("python"),
-        "python3",
+        INSTALLED.resolve("python/python3").toString(),
         script.toString());
     start("franz-go", INSTALLED.resolve("consume").toString(), "numbers");
     FutureTask<Integer> java = new FutureTask<>(this::produceWithJava);

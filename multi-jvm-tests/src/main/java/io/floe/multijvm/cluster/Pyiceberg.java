@@ -70,7 +70,7 @@ public record Pyiceberg(Path directory, Map<String, ?> properties) {
 
   private JsonNode run(String... arguments) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(isolated(directory));
-    command.addAll(List.of("PYTHONPATH=" + packages(), "python3"));
+    command.addAll(List.of("PYTHONPATH=" + packages(), packages() + "/python3"));
     command.add(
         Launcher.home().resolve("multi-jvm-tests/src/main/python/read_table.py").toString());
     command.add(JSON.writeValueAsString(properties));

@@ -63,7 +63,8 @@ final class FailoverClients implements AutoCloseable {
           List.of(role, bootstrap, topic.name(), Integer.toString(topic.partitions()));
       if (hasLibrdkafka()) {
         Path script = Launcher.home().resolve("multi-jvm-tests/src/test/python/progress.py");
-        ProcessBuilder python = new ProcessBuilder("python3", script.toString());
+        ProcessBuilder python =
+            new ProcessBuilder(installed("python") + "/python3", script.toString());
         python.environment().put("PYTHONPATH", installed("python").toString());
         add("librdkafka " + role, topic, python, arguments, logs);
       }
