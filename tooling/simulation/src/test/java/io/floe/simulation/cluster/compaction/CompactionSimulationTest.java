@@ -135,12 +135,12 @@ final class CompactionSimulationTest {
 
   private static long recordedSeed(CompactionBug bug) {
     return switch (bug) {
-      case GENERATION_IGNORED -> 2_677;
+      case GENERATION_IGNORED -> 2_767;
       case COMMIT_BEFORE_SYNC, PRODUCER_STATE_REPLAYED_FROM_OUTPUT -> 4;
       case ABORTED_RECORD_SUPERSEDES -> 8;
       case GROUPS_OUT_OF_ORDER, TOMBSTONE_AGED_BY_ITS_TIMESTAMP -> 2;
       case NEWEST_EPOCH -> 3;
-      case PENDING_OUTPUT_CLEANED_AS_ORPHAN -> 58;
+      case PENDING_OUTPUT_CLEANED_AS_ORPHAN -> 60;
       case LAST_RECORD_EXPIRES -> 3;
       case NONE -> throw new IllegalArgumentException("not a bug");
     };
