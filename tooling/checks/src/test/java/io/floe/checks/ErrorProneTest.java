@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 ///
 /// The files of [#CHECKED_COMMIT] have passed Error Prone, so only the full suite gives them to it
 /// again. NullAway always checks all main code, since a change can make an unchanged caller wrong.
+/// The [LintBaseline] exempts files from checks that are newer than they are.
 final class ErrorProneTest {
   private static final Path ROOT = Path.of(System.getProperty("floe.root"));
   private static final Pattern MODULE = Pattern.compile("<module>(.+)</module>");
@@ -46,6 +48,9 @@ final class ErrorProneTest {
 
   /// Names a commit on main that passed this test. Every file that differs from it is checked.
   private static final Path CHECKED_COMMIT = ROOT.resolve("tooling/checks/checked-commit");
+
+  /// What `git hash-object` prints for the file of [#plantMistakes].
+  private static final String PLANTED_ID = "8af001699a7df85c482c0ef557fbfaabbf6fe049";
 
   private static CheckedSources checked;
 
@@ -79,10 +84,38 @@ final class ErrorProneTest {
             module.resolve("target/test-classes").toString(),
             Files.readString(module.resolve("target/checks-classpath")));
     Matcher own = RELEASE.matcher(Files.readString(module.resolve("pom.xml")));
+    LintBaseline baseline = LintBaseline.of(ROOT);
 
     assertThat(findings(module, classPath, own.find() ? own.group(1) : THIS_RELEASE, checked))
         .as(name)
+        .filteredOn(finding -> !baseline.exempts(finding))
         .isEmpty();
+  }
+
+  @Test
+  void theBaselineListsOnlyUnchangedFiles() throws IOException {
+    assertThat(LintBaseline.of(ROOT).entries())
+        .as("fix these findings, and delete their lines in tooling/checks/lint-baseline.txt")
+        .filteredOn(entry -> !entry.isCurrent())
+        .isEmpty();
+  }
+
+  @Test
+  void theBaselineExemptsOneFileFromOneCheckUntilItChanges(@TempDir Path module)
+      throws IOException {
+    plantMistakes(module);
+    String file = "src/main/java/Planted.java";
+    LintBaseline baseline = LintBaseline.parse(module, PLANTED_ID + " UnusedVariable " + file);
+    List<String> findings = findings(module, THIS_CLASS_PATH, THIS_RELEASE, checked);
+
+    assertThat(findings)
+        .filteredOn(baseline::exempts)
+        .singleElement()
+        .asString()
+        .contains(file + ":5: [UnusedVariable]");
+
+    Files.writeString(module.resolve(file), "\n", StandardOpenOption.APPEND);
+    assertThat(findings).noneMatch(baseline::exempts);
   }
 
   @Test
@@ -99,8 +132,7 @@ final class ErrorProneTest {
   @Test
   void checksOnlyNullnessInCheckedSources(@TempDir Path module) throws IOException {
     plantMistakes(module);
-    // What `git hash-object` prints for the planted file.
-    CheckedSources planted = new CheckedSources(Set.of("8af001699a7df85c482c0ef557fbfaabbf6fe049"));
+    CheckedSources planted = new CheckedSources(Set.of(PLANTED_ID));
 
     assertThat(findings(module, THIS_CLASS_PATH, THIS_RELEASE, planted))
         .singleElement()
