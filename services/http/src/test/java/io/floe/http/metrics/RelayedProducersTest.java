@@ -311,8 +311,18 @@ class RelayedProducersTest extends ThreeRacks {
     for (int sequence = 0; sequence < 4; sequence++) {
       assertThat(only(produce(2 - sequence % 2, sequence)).baseOffset()).isEqualTo(sequence);
     }
-    assertThat(only(produce(1, 9)).errorCode())
-        .isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER.code());
+  }
+
+  @Test
+  void aGapIsReportedOnEitherRouteWhenTheBatchIsRepeated() throws IOException {
+    createTagged("gap", STORE, Map.of());
+    assertThat(only(produce(1, 0)).baseOffset()).isZero();
+
+    for (int node : List.of(1, 2)) {
+      assertThat(only(produce(node, 9)).errorCode()).isEqualTo(Errors.REQUEST_TIMED_OUT.code());
+      assertThat(only(produce(node, 9)).errorCode())
+          .isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER.code());
+    }
   }
 
   @Test

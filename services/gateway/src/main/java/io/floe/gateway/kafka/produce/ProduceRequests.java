@@ -2,6 +2,7 @@ package io.floe.gateway.kafka.produce;
 
 import io.floe.api.limits.Limit;
 import io.floe.api.log.Admission;
+import io.floe.api.log.AppendResult;
 import io.floe.api.log.Log;
 import io.floe.api.log.PartitionLog;
 import io.floe.api.log.RackTraffic;
@@ -24,7 +25,6 @@ import io.floe.model.NodeId;
 import io.floe.model.PartitionId;
 import io.floe.model.batch.BatchHeader;
 import io.floe.model.batch.BatchInfo;
-import io.floe.model.batch.BatchKind;
 import io.floe.model.batch.Compression;
 import io.floe.model.batch.RecordValidation;
 import io.floe.model.metadata.FeatureLevel;
@@ -88,6 +88,7 @@ public final class ProduceRequests {
   private final Partitions partitions;
   private final Admission admission;
   private final ConnectionQueues queues = new ConnectionQueues();
+  private final OvertakingBatches overtaking = new OvertakingBatches();
   private final Executor validators;
   private final Executor compressors;
 
@@ -248,16 +249,16 @@ public final class ProduceRequests {
         Admission.Admitted admitted = admitted(pending, i, served, batch, checked);
         if (admitted != null) {
           Exchange exchange = pending.call.exchange();
-          BatchKind kind = admitted.info().kind();
+          BatchInfo info = admitted.info();
           int epoch = served.epoch();
-          pending.countByRack(served, admitted.info().sizeBytes());
+          pending.countByRack(served, info.sizeBytes());
           exchange.hold();
           admitted.appendTo(
               served.log(),
               pending.write,
               exchange.connectionNumber(),
               exchange::letGo,
-              result -> pending.finish(i, new ProduceOutcome.Answered(id, epoch, kind, result)));
+              result -> pending.answered(i, id, epoch, info, result));
         }
       }
     }
@@ -447,6 +448,11 @@ public final class ProduceRequests {
 
     void fail(int i, Lookup.NotServed not) {
       finish(i, new ProduceOutcome.Failed(not.error(), not.error().message(), List.of(), not));
+    }
+
+    void answered(int i, PartitionId id, int epoch, BatchInfo info, AppendResult result) {
+      AppendResult answer = rack == null ? result : overtaking.answer(id, info, result);
+      finish(i, new ProduceOutcome.Answered(id, epoch, info.kind(), answer));
     }
 
     void finish(int i, ProduceOutcome outcome) {
