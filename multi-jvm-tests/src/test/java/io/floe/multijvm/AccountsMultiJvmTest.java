@@ -102,6 +102,7 @@ final class AccountsMultiJvmTest {
       assertThat(intruder.hasLogged("another incarnation has written")).isTrue();
       intruder.close();
       second.close();
+      await().atMost(WAIT).until(() -> first.hasLogged("SBR took decision DownUnreachable"));
       BankProcess third = start(floe, seed, url);
       first.pause();
       third.pause();

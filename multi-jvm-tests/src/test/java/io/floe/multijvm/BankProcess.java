@@ -33,6 +33,8 @@ final class BankProcess implements AutoCloseable {
                 "-XX:+UseSerialGC",
                 "-Xmx256m",
                 "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
+                // Of two nodes, keep-majority would keep the one with the lower port.
+                "-Dpekko.cluster.split-brain-resolver.active-strategy=keep-oldest",
                 "-Dpekko.cluster.split-brain-resolver.stable-after=5s",
                 "-Dpekko.cluster.sharded-daemon-process.keep-alive-interval=1s",
                 "-cp",
