@@ -38,14 +38,14 @@ final class KafkaToolsMultiJvmTest {
     tool("", topics, "--create", "--topic", "t", "--partitions", "2", "--replication-factor", "1")
         .ok();
 
-    assertThat(tool("", topics, "--list").ok().out()).isEqualTo("t\n");
+    assertThat(tool("", topics, "--list", "--exclude-internal").ok().out()).isEqualTo("t\n");
     assertThat(tool("", topics, "--describe", "--topic", "t").ok().out())
         .contains("PartitionCount: 2", "ReplicationFactor: 1", "Leader: 1");
     tool("", topics, "--alter", "--topic", "t", "--partitions", "4").ok();
     assertThat(tool("", topics, "--describe", "--topic", "t").ok().out())
         .contains("PartitionCount: 4");
     tool("", topics, "--delete", "--topic", "t").ok();
-    assertThat(tool("", topics, "--list").ok().out().strip()).isEmpty();
+    assertThat(tool("", topics, "--list", "--exclude-internal").ok().out().strip()).isEmpty();
   }
 
   @Test
