@@ -29,7 +29,8 @@ public final class EverythingWorkload implements Workload {
 
   /// The lightest parts start first. The untiered ones keep sealed segments on the disks, for bit
   /// flips to hit. Only the large records make parcels worth uploading, and the batches of the
-  /// other topics in those parcels go with them.
+  /// other topics in those parcels go with them. Large records are rare, because encryption is slow
+  /// without the optimizing compiler.
   private final List<Workload> parts =
       List.of(
           new SchemaWorkload(800),
@@ -41,7 +42,7 @@ public final class EverythingWorkload implements Workload {
               TieredWorkload.onS3(new TransitWorkload(new TransactionWorkload(1_000), false))),
           TableWorkload.upserting(
               TieredWorkload.onS3(TransitWorkload.compacted(new CompactionWorkload(1_500)))),
-          new TransitWorkload(new LogWorkload(4_000, LogWorkload.Shape.LARGE), true));
+          new TransitWorkload(new LogWorkload(8_000, LogWorkload.Shape.LARGE), true));
 
   @Override
   public String name() {
