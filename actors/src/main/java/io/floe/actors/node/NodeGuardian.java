@@ -397,6 +397,7 @@ final class NodeGuardian extends AbstractMatchingBehavior<NodeGuardian.Command> 
         new HandOver.Check(
             Objects.requireNonNull(livenessView.get()).with(startup.metadata()),
             cluster.reachableNodes(),
+            StopNotices.received(parts.plane().get()),
             isMetadataAnswering.get(),
             node.partitions().misdirectedAppends(),
             System.nanoTime()));

@@ -7,6 +7,8 @@ import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.NodeRecord;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Tells the other nodes that this one is stopping. A node that has handed over its partitions
 /// leads the fewest, so balancing and preferred leadership would otherwise give some back, and they
@@ -30,6 +32,13 @@ final class StopNotices {
               plane.deprioritized().stopping(from, System.nanoTime());
               reply.send(ByteBuffer.allocate(0));
             });
+  }
+
+  /// The nodes that have sent a notice lately.
+  ///
+  /// @param plane null after it has closed
+  static Set<NodeId> received(@Nullable DataPlane plane) {
+    return plane == null ? Set.of() : plane.deprioritized().stopping(System.nanoTime());
   }
 
   /// Does not deprioritize this node in its own view. The segments that it opens for other writers

@@ -234,6 +234,11 @@ class ReplicatedNodesTest {
           nodes.tailMap(staying.value(), false).values().forEach(FloeNode::handOverPartitions);
           return any().log().log().metadata().load(staying).leaders() == 6 ? staying : null;
         });
+
+    any().handOverPartitions();
+    assertThat(any().log().log().metadata().load(staying).leaders())
+        .as("the last node to stop keeps its partitions")
+        .isEqualTo(6);
   }
 
   @Test

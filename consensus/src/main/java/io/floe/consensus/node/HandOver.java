@@ -31,10 +31,12 @@ public final class HandOver {
   ///
   /// @param view with the latest applied metadata
   /// @param reachable the nodes that Pekko Cluster reaches
+  /// @param stopping the other nodes that have said that they are stopping
   /// @param refused the appends that the node has refused so far because it was not the writer
   public record Check(
       LivenessView view,
       Set<NodeId> reachable,
+      Set<NodeId> stopping,
       boolean isMetadataAnswering,
       long refused,
       long nowNanos) {}
@@ -59,7 +61,7 @@ public final class HandOver {
     // No partition can move without the metadata quorum, so no other node counts then. A process
     // that Pekko reaches may not be the registered one, such as a wiped node that waits.
     LivenessView targets = now.view().among(now.isMetadataAnswering() ? now.reachable() : Set.of());
-    List<StopPlan.Move> left = StopPlan.of(targets, self);
+    List<StopPlan.Move> left = StopPlan.of(targets, self, now.stopping());
     for (StopPlan.Move move : left) {
       SegmentId before = requested.put(move.partition(), move.segment());
       if (before == null || rules.requestsMoveAgain(before, move.segment())) {

@@ -56,6 +56,12 @@ public final class DeprioritizedNodes {
     stoppingUntil.put(node, nowNanos + STOPPING_NANOS / speedUp);
   }
 
+  /// The nodes that have said so lately, and are still connected.
+  public synchronized SortedSet<NodeId> stopping(long nowNanos) {
+    stoppingUntil.values().removeIf(until -> until - nowNanos <= 0);
+    return new TreeSet<>(stoppingUntil.keySet());
+  }
+
   /// A node says that it should lead no partition.
   public synchronized void impaired(NodeId node, long nowNanos) {
     impairedUntil.put(node, nowNanos + IMPAIRED_NANOS / speedUp);
@@ -94,8 +100,7 @@ public final class DeprioritizedNodes {
   /// Who is to be spared now.
   public synchronized SortedSet<NodeId> at(long nowNanos) {
     SortedSet<NodeId> deprioritized = excluded(nowNanos);
-    stoppingUntil.values().removeIf(until -> until - nowNanos <= 0);
-    deprioritized.addAll(stoppingUntil.keySet());
+    deprioritized.addAll(stopping(nowNanos));
     pauses.forEach(
         (node, pause) -> {
           if (pause.untilNanos - nowNanos > 0) {

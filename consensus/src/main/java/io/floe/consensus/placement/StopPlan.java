@@ -5,11 +5,13 @@ import io.floe.model.PartitionId;
 import io.floe.model.SegmentId;
 import io.floe.model.metadata.MetadataState;
 import io.floe.model.metadata.PartitionRecord;
+import io.floe.model.metadata.ReplicaId;
 import io.floe.model.metadata.SegmentRecord;
 import io.floe.model.metadata.TopicRecord;
 import io.floe.model.metadata.WriterId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 
 /// Who takes over what a node writes that is about to stop: the same nodes as if it had died, but
@@ -25,7 +27,10 @@ public final class StopPlan {
 
   /// What can be given away. Left out are the partitions that nobody else can write: those with no
   /// other live copy, and those that would have too few.
-  public static List<Move> of(LivenessView now, WriterId stopping) {
+  ///
+  /// @param alsoStopping other nodes that are about to stop. They may get replicas, but no
+  ///   partition to write: they would hand it back.
+  public static List<Move> of(LivenessView now, WriterId stopping, Set<NodeId> alsoStopping) {
     MetadataState metadata = now.metadata();
     TreeSet<NodeId> others = new TreeSet<>(now.live());
     others.remove(stopping.node());
@@ -40,8 +45,12 @@ public final class StopPlan {
       for (PartitionRecord partition : topic.partitions()) {
         SegmentRecord last = partition.last();
         PartitionId id = new PartitionId(topic.id(), partition.index());
-        if (last.writer().equals(stopping)
-            && planner.onFailure(id, last.replicas()) instanceof NextSegment next) {
+        if (!last.writer().equals(stopping)) {
+          continue;
+        }
+        List<ReplicaId> candidates =
+            last.replicas().stream().filter(each -> !alsoStopping.contains(each.node())).toList();
+        if (planner.onFailure(id, candidates) instanceof NextSegment next) {
           moves.add(new Move(id, last.id(), next.writer().node()));
         }
       }

@@ -92,7 +92,12 @@ final class ControlledStops {
       LivenessView view = node.livenessView().now().with(node.metadata());
       var now =
           new HandOver.Check(
-              view, Set.copyOf(view.live()), !node.isMetadataAway(), 0, world.nowNanos());
+              view,
+              Set.copyOf(view.live()),
+              node.livenessView().deprioritized().stopping(world.nowNanos()),
+              !node.isMetadataAway(),
+              0,
+              world.nowNanos());
       if (core.check(now)) {
         node.crash(false);
       } else {
