@@ -55,6 +55,7 @@ final class PageTablesTest {
             "actors",
             "base/api",
             "base/security",
+            "cli",
             "services/gateway",
             "services/mirror",
             "services/tables")) {

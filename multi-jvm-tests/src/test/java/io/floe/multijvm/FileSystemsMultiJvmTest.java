@@ -66,6 +66,8 @@ final class FileSystemsMultiJvmTest {
       floe("", "topic", "create", "t");
       floe("first\n", "produce", "t");
       assertThat(Files.readString(node.log())).contains("io=file_channel").doesNotContain(ADVICE);
+      assertThat(Commands.floe("", "doctor", "-b", nodes.bootstrap()).ok().out())
+          .doesNotContain("file system");
     }
   }
 
@@ -85,6 +87,9 @@ final class FileSystemsMultiJvmTest {
           .singleElement()
           .asString()
           .contains("WARN", "ext4 without a journal", ADVICE);
+      assertThat(Commands.floe("", "doctor", "-b", nodes.bootstrap()).ok().out())
+          .startsWith("healthy: all is well, except for an unsupported file system\n")
+          .contains(second + " is on ext4 without a journal");
     }
   }
 

@@ -55,6 +55,7 @@ public final class DoctorCommand implements Runnable {
       List.of(
           Map.entry(Finding.UNPROTECTED, "a security warning"),
           Map.entry(Finding.LIMIT_REACHED, "requests that limits refused"),
+          Map.entry("FILE_SYSTEM_UNSUPPORTED", "an unsupported file system"),
           Map.entry("SETTINGS_DIFFER", "settings that differ between nodes"),
           Map.entry("VOTERS_IN_ONE_RACK", "too many voters in one rack"),
           Map.entry("TABLE_MAY_DIFFER", "tables that may differ from their sources"),

@@ -1,6 +1,5 @@
 package io.floe.cli.start;
 
-import com.typesafe.config.Config;
 import io.floe.actors.node.NodeRejoinException;
 import io.floe.actors.node.NodeStartException;
 import io.floe.api.admin.Loggers;
@@ -18,8 +17,6 @@ import io.floe.http.HttpServer;
 import io.floe.http.HttpSettings;
 import io.floe.http.diagnostics.Diagnostics;
 import io.floe.server.ServerSettings;
-import io.floe.storage.FileSystemWarnings;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,7 +119,7 @@ public final class StartCommand implements Callable<Integer> {
       RunningNode node = start(settings, logging.levels());
       logging.setNodeId(node.ready().nodeId());
       end.owns(node);
-      FileSystemWarnings.log(directories(settings));
+      reportFileSystems(node, settings);
       http.attach(node.api(), node.node()::isMember);
       SecureStart.finish(configuration, node);
       node.awaitMembership(MEMBERSHIP_TIMEOUT);
@@ -139,15 +136,8 @@ public final class StartCommand implements Callable<Integer> {
     }
   }
 
-  /// Where the node keeps data.
-  private static List<Path> directories(ServerSettings settings) {
-    Config store = settings.config().getConfig("floe.store");
-    List<Path> directories = new ArrayList<>(List.of(settings.dataDir()));
-    store.getStringList("dirs").forEach(name -> directories.add(Path.of(name)));
-    if (!store.getString("journal-dir").isBlank()) {
-      directories.add(Path.of(store.getString("journal-dir")));
-    }
-    return directories;
+  private static void reportFileSystems(RunningNode node, ServerSettings settings) {
+    node.node().log().findings().register(FileSystemFindings.examine(settings));
   }
 
   private static ServerSettings fitToMemory(ServerSettings settings) {
@@ -186,8 +176,10 @@ public final class StartCommand implements Callable<Integer> {
         LOG.warn("{}: it starts again", removed.getMessage());
         http.detach();
         node.close();
-        node = start(first.restartSettings(), loggers);
+        ServerSettings settings = first.restartSettings();
+        node = start(settings, loggers);
         end.owns(node);
+        reportFileSystems(node, settings);
         http.attach(node.api(), node.node()::isMember);
         LOG.info("the node is back");
       }
