@@ -2,6 +2,7 @@ package io.floe.actors.metrics;
 
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.PartitionName;
+import io.floe.api.jobs.StopSignal;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
@@ -11,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
@@ -21,6 +23,7 @@ import java.util.function.Supplier;
 /// Thread-safety: any thread.
 public final class HealthMetrics implements MetricSource {
   private final Supplier<CompletionStage<ClusterHealth>> health;
+  private final StopSignal stopSignal = new StopSignal();
 
   /// Empty while the health is unknown, which must not look like health.
   private volatile List<Count> counts = List.of();
@@ -34,13 +37,20 @@ public final class HealthMetrics implements MetricSource {
   }
 
   /// Examines the cluster. Blocks.
-  public void refresh() throws ExecutionException, InterruptedException {
+  public void refresh() throws ExecutionException {
+    CompletionStage<ClusterHealth> examined = health.get();
     try {
-      counts = count(health.get().toCompletableFuture().get());
-    } catch (ExecutionException e) {
+      counts = count(stopSignal.await(examined));
+    } catch (CompletionException e) {
       counts = List.of();
-      throw e;
+      // Checked, because a node that cannot be examined is no bug of the job.
+      throw new ExecutionException(e.getCause());
     }
+  }
+
+  /// Ends the wait of [#refresh]. The examination asks actors, which never reply after their end.
+  public void stop() {
+    stopSignal.stop(new IllegalStateException("the node is stopping"));
   }
 
   private static List<Count> count(ClusterHealth health) {

@@ -371,6 +371,7 @@ final class NodeComponents {
     HealthMetrics health = new HealthMetrics(() -> log.admin().health(Caller.NODE));
     metrics.register(health);
     metrics.refreshWith(parts.jobs(), "health", health::refresh);
+    parts.jobs().onClose(health::stop);
     String version =
         Objects.requireNonNullElse(
             getClass().getPackage().getImplementationVersion(), "(not packaged)");

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.floe.api.admin.ClusterHealth;
 import io.floe.api.admin.PartitionName;
+import io.floe.api.jobs.Jobs;
+import io.floe.api.jobs.Pace;
 import io.floe.api.metrics.Metric;
 import io.floe.api.metrics.MetricSink;
 import io.floe.api.metrics.MetricSource;
@@ -23,6 +25,7 @@ import io.floe.model.metadata.NodeRecord;
 import io.floe.model.metrics.DurationHistogram;
 import io.floe.transport.StreamKind;
 import io.floe.transport.TransportStatistics;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +33,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
 class MetricSourcesTest {
@@ -104,6 +108,23 @@ class MetricSourcesTest {
     assertThat(values(health)).containsEntry("DOCTOR_FINDINGS[NODE_DOWN, WARN]", 0.0);
     assertThatThrownBy(health::refresh).hasRootCauseMessage("planted");
     assertThat(values(health)).isEmpty();
+  }
+
+  @Test
+  void aStopEndsTheWaitForTheHealth() throws Exception {
+    CountDownLatch asked = new CountDownLatch(1);
+    HealthMetrics health =
+        new HealthMetrics(
+            () -> {
+              asked.countDown();
+              return new CompletableFuture<>();
+            });
+    Jobs jobs = new Jobs(Thread::new);
+    jobs.onClose(health::stop);
+    var _ = jobs.repeat("health", Pace.every(Duration.ofHours(1)), health::refresh);
+    asked.await();
+
+    assertThat(jobs.close(Duration.ofSeconds(30))).isEmpty();
   }
 
   /// `NetworkFaultsTest` shows that the transport counts retransmissions.

@@ -6,6 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// The thread on which a node's coordinators follow the metadata, one task at a time.
 ///
@@ -42,7 +43,10 @@ final class CoordinatorThread {
         task.run();
       }
     } catch (RuntimeException e) {
-      LOG.atError().setCause(e).log("the group coordinator could not apply a metadata change");
+      // Kafka's coordinators refuse a task that is still running when they shut down.
+      LOG.atLevel(isClosed ? Level.DEBUG : Level.ERROR)
+          .setCause(e)
+          .log("the group coordinator could not apply a metadata change");
     }
   }
 
