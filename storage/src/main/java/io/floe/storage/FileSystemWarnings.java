@@ -14,6 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /// Tells the operator about data on a file system whose syncs are not known to be safe.
 public final class FileSystemWarnings {
+  /// A warning about one volume.
+  ///
   /// @param what names a directory and its file system
   /// @param advice gives the risk and the remedy
   public record Warning(String what, String advice) {}
