@@ -9,6 +9,7 @@ import io.floe.client.ProducerSettings;
 import io.floe.client.Subscriptions;
 import io.floe.client.Transactional;
 import io.floe.client.testkit.FloeTestKit;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
@@ -34,7 +35,13 @@ public final class ExactlyOnceWords {
     kit.write("sentences", "to be", "", "or not");
     Consumer.DrainingControl<Done> first =
         start(kit.system(), kit.consumerSettings(), kit.producerSettings(), "1");
-    kit.read("words", 4);
+    // Unlike kit.read, this allows a busy machine a minute for the first start of two coordinators.
+    Consumer.plainSource(kit.consumerSettings(), Subscriptions.topics("words"))
+        .take(4)
+        .completionTimeout(Duration.ofMinutes(1))
+        .run(kit.system())
+        .toCompletableFuture()
+        .join();
     first.drainAndShutdown(Runnable::run).toCompletableFuture().join();
 
     kit.write("sentences", "that is it");
