@@ -100,7 +100,9 @@ final class AfterRestoreTest {
     node.create("orders");
     node.create("clicks", "remote.storage.enable", "false");
     node.create("ledger", "remote.log.copy.disable", "true", "local.retention.bytes", "-2");
-    node.write("orders", 0, 2);
+    node.write("orders", 0, 1);
+    // One poll gets a whole batch, so job 1 cannot use up its deliveries before job 2 arrives.
+    node.writeBatch("orders", 1, 3);
     node.write("clicks", 0, 3);
     try (Admin admin = node.admin()) {
       admin
@@ -116,23 +118,19 @@ final class AfterRestoreTest {
       admin.alterShareGroupOffsets("workers", Map.of(ORDERS, 1L)).all().get();
       admin.alterShareGroupOffsets("counters", Map.of(CLICKS, 3L)).all().get();
     }
-    // Job 1 is held while job 2 is finished, and job 3 is never delivered.
-    try (KafkaShareConsumer<String, String> slow = worker(node, "workers", "orders");
-        KafkaShareConsumer<String, String> fast = worker(node, "workers", "orders")) {
-      eventually("job 1", () -> !slow.poll(Duration.ofMillis(50)).isEmpty());
-      node.write("orders", 2, 3);
+    // Job 1 is released, job 2 is finished, and job 3 is never delivered.
+    try (KafkaShareConsumer<String, String> worker = worker(node, "workers", "orders")) {
+      List<ConsumerRecord<String, String>> jobs = new ArrayList<>();
       eventually(
-          "job 2",
+          "jobs 1 and 2",
           () -> {
-            boolean isFound = false;
-            for (ConsumerRecord<String, String> job : fast.poll(Duration.ofMillis(50))) {
-              isFound |= job.offset() == 2;
-              fast.acknowledge(
-                  job, job.offset() == 2 ? AcknowledgeType.ACCEPT : AcknowledgeType.RELEASE);
-            }
-            return isFound;
+            worker.poll(Duration.ofMillis(50)).forEach(jobs::add);
+            return !jobs.isEmpty();
           });
-      assertThat(fast.commitSync().values()).allMatch(Optional::isEmpty);
+      assertThat(jobs).extracting(ConsumerRecord::key).containsExactly("1", "2");
+      worker.acknowledge(jobs.getFirst(), AcknowledgeType.RELEASE);
+      worker.acknowledge(jobs.getLast(), AcknowledgeType.ACCEPT);
+      assertThat(worker.commitSync().values()).allMatch(Optional::isEmpty);
     }
     node.write("orders", 3, 4);
     node.awaitPoint();

@@ -163,7 +163,7 @@ final class TieredNode extends InProcessCluster {
   KafkaProducer<String, String> producer(Map<String, Object> more) {
     Map<String, Object> settings = new HashMap<>(more);
     settings.put("bootstrap.servers", bootstrap());
-    settings.put("linger.ms", 0);
+    settings.putIfAbsent("linger.ms", 0);
     return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
   }
 
@@ -171,9 +171,24 @@ final class TieredNode extends InProcessCluster {
   void write(String topic, int from, int to) throws Exception {
     try (KafkaProducer<String, String> producer = producer(Map.of())) {
       for (int i = from; i < to; i++) {
-        producer.send(new ProducerRecord<>(topic, 0, 10L * i, Integer.toString(i), FILLER)).get();
+        producer.send(record(topic, i)).get();
       }
     }
+  }
+
+  /// As [#write], in one batch.
+  void writeBatch(String topic, int from, int to) throws Exception {
+    try (KafkaProducer<String, String> producer = producer(Map.of("linger.ms", 60_000))) {
+      var sent = IntStream.range(from, to).mapToObj(i -> producer.send(record(topic, i))).toList();
+      producer.flush();
+      for (var result : sent) {
+        result.get();
+      }
+    }
+  }
+
+  private static ProducerRecord<String, String> record(String topic, int number) {
+    return new ProducerRecord<>(topic, 0, 10L * number, Integer.toString(number), FILLER);
   }
 
   static List<String> numbers(int from, int to) {
