@@ -106,10 +106,11 @@ final class AccountsMultiJvmTest {
       BankProcess third = start(floe, seed, url);
       first.pause();
       third.pause();
+      Balances projection = new Balances(url);
       await()
           .atMost(WAIT)
           .pollInterval(Duration.ofSeconds(1))
-          .untilAsserted(() -> check(cluster, floe, new Balances(url)));
+          .untilAsserted(() -> check(cluster, floe, projection));
     } finally {
       database.stop();
     }

@@ -92,7 +92,8 @@ final class BankProcess implements AutoCloseable {
     Random random = new Random(name.hashCode());
     for (int number = 0; !Thread.currentThread().isInterrupted(); number++) {
       String reference = name + "/" + number;
-      bank.book("a" + random.nextInt(ACCOUNTS), reference, random.nextInt(-60, 50))
+      // Names that differ only at their end have adjacent slices, and so share one projection.
+      bank.book(random.nextInt(ACCOUNTS) + "-account", reference, random.nextInt(-60, 50))
           .thenAccept(
               receipt -> {
                 if (receipt.booked()) {

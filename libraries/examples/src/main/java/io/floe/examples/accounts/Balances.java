@@ -2,13 +2,13 @@ package io.floe.examples.accounts;
 
 import io.floe.persistence.ClusterReadJournal;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import javax.sql.DataSource;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ShardedDaemonProcess;
@@ -21,11 +21,17 @@ import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
 import org.apache.pekko.projection.jdbc.JdbcSession;
 import org.apache.pekko.projection.jdbc.javadsl.JdbcHandler;
 import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
+import org.h2.jdbcx.JdbcConnectionPool;
 
 /// A projection of all accounts into an H2 table. Each event and its offset are one transaction.
-public record Balances(String url) {
+public record Balances(DataSource database) {
   /// One projection runs for each partition of the topic of events.
   public static final int PARTITIONS = 4;
+
+  /// Uses a connection pool, because the projection takes a connection for each event.
+  public Balances(String url) {
+    this(JdbcConnectionPool.create(url, "", ""));
+  }
 
   private record Session(Connection connection) implements JdbcSession {
     @Override
@@ -67,7 +73,7 @@ public record Balances(String url) {
 
   private Session session() {
     try {
-      Connection connection = DriverManager.getConnection(url);
+      Connection connection = database.getConnection();
       connection.setAutoCommit(false);
       return new Session(connection);
     } catch (SQLException e) {
@@ -77,7 +83,7 @@ public record Balances(String url) {
 
   /// Creates the tables, and shares the projections among the cluster's nodes.
   public void start(ActorSystem<?> system) throws SQLException {
-    try (Connection connection = DriverManager.getConnection(url);
+    try (Connection connection = database.getConnection();
         Statement statement = connection.createStatement()) {
       statement.execute(
           "create table if not exists balances (id varchar primary key, balance bigint)");
@@ -115,7 +121,7 @@ public record Balances(String url) {
   /// The balances by persistence id.
   public SortedMap<String, Long> read() throws SQLException {
     SortedMap<String, Long> balances = new TreeMap<>();
-    try (Connection connection = DriverManager.getConnection(url);
+    try (Connection connection = database.getConnection();
         Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery("select id, balance from balances")) {
       while (rows.next()) {
