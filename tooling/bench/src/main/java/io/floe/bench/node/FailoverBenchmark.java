@@ -44,6 +44,9 @@ public final class FailoverBenchmark {
   /// franz-go asks for metadata at most once in 5 s, so its start must be further back.
   private static final Duration CLIENTS_STEADY = Duration.ofSeconds(6);
 
+  /// Nodes do not prompt clients for a peer that falls silent again within a minute (ADR 77).
+  private static final Duration BETWEEN_SILENCES = Duration.ofSeconds(65);
+
   private static final String WAIT = "longest wait, s";
   private static final String STEADY_WAIT = "longest wait before the fault, s";
   private static final String OTHER_WAIT = "longest wait in the other nodes' partitions, s";
@@ -112,6 +115,9 @@ public final class FailoverBenchmark {
 
   /// The node that the last round killed, by the name of its cluster.
   private final Map<String, Integer> dead = new HashMap<>();
+
+  /// When each node last fell silent behind the Service.
+  private final Map<Integer, Long> silencedNanos = new HashMap<>();
 
   private String network = "loopback";
   private int topics;
@@ -398,6 +404,10 @@ public final class FailoverBenchmark {
   private boolean silenceBehindService(
       Round round, FailoverCluster.BehindService cluster, Path logs, Set<String> pauses)
       throws IOException, InterruptedException {
+    Long lastNanos = silencedNanos.get(round.victim());
+    if (lastNanos != null) {
+      Thread.sleep(BETWEEN_SILENCES.minusNanos(System.nanoTime() - lastNanos));
+    }
     try (FailoverClients clients = new FailoverClients()) {
       clients.start(cluster, round.topic(), round.victim(), logs);
       clients.awaitProgress();
@@ -405,6 +415,7 @@ public final class FailoverBenchmark {
       clients.all().forEach(FailoverClient::takeLongestSeconds);
       var _ = round.producer().takeLongestSeconds(round.topic().all());
       long beganNanos = System.nanoTime();
+      silencedNanos.put(round.victim(), beganNanos);
       cluster.silence(round.victim());
       round.producer().sendToEach(round.led(), beganNanos);
       round
@@ -511,8 +522,8 @@ public final class FailoverBenchmark {
             "failure detection",
             "the defaults of each system",
             "behind a Service",
-            "silent-node-action=rebootstrap; the Service drops the victim at once; a pause is the time"
-                + " between two records of a partition; clients: "
+            "silent-node-action=rebootstrap; the Service drops the victim at once; no node falls silent"
+                + " twice in a minute; a pause is the time between two records of a partition; clients: "
                 + FailoverClients.describe(),
             "Floe's network",
             network),
