@@ -14,7 +14,6 @@ import io.floe.storage.ReplicaStatus;
 import io.floe.storage.SegmentReads;
 import io.floe.storage.SegmentStore;
 import io.floe.storage.StoreException;
-import io.floe.transport.Offer;
 import io.floe.transport.StreamKind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,14 +43,12 @@ final class BulkServer {
   /// Requests that wait of either kind; beyond that the answer is BUSY.
   private static final int WAITING_MAX = 20_000;
 
-  /// Nobody waits for an answer any more after this.
+  /// A request that has waited this long is dropped, which bounds the delay of the others.
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
-
-  /// Tries to get an answer out while the lane is full, 5 s in all with the pauses of the peer.
-  private static final long OFFER_NANOS = 5_000_000_000L;
 
   private final SegmentStore store;
   private final DataPlane plane;
+  private final BulkSender sender;
   private final ReadableEnds readable;
   private final Executor mayBlock;
   private final Consumer<SegmentId> onDamaged;
@@ -94,6 +91,8 @@ final class BulkServer {
     this.onDamaged = onDamaged;
     this.store = store;
     this.plane = plane;
+    this.sender =
+        new BulkSender((to, message, bytes) -> plane.offer(to, StreamKind.BULK, message, bytes));
     this.readable = readable;
     this.mayBlock = mayBlock;
   }
@@ -155,7 +154,7 @@ final class BulkServer {
       }
       charge(fetch, slice.sizeBytes());
       countCrossing(from, fetch.segment(), slice.sizeBytes());
-      offer(
+      sender.range(
           from,
           new ReplicationMessage.Fetched(
               fetch.requestId(),
@@ -238,7 +237,7 @@ final class BulkServer {
     int pieceBytes = Math.min(1 << 20, plane.messageBytesMax(from) - HEADER_ROOM);
     for (int at = 0; at < table.length; at += pieceBytes) {
       ByteBuffer piece = ByteBuffer.wrap(table, at, Math.min(pieceBytes, table.length - at));
-      if (!offer(
+      if (!sender.table(
           from,
           new ReplicationMessage.FetchedTable(fetch.requestId(), fetch.segment(), at, table.length),
           piece)) {
@@ -273,23 +272,6 @@ final class BulkServer {
               ask.requestId(), ask.segment(), summary.sizeBytes(), maxTimestamp));
     } catch (StoreException e) {
       refuse(from, ask, FetchRefused.Reason.NO_COPY, 0);
-    }
-  }
-
-  /// Runs on a thread that may block: waits while the lane is full.
-  private boolean offer(NodeId to, ReplicationMessage message, ByteBuffer... bytes) {
-    long giveUpNanos = System.nanoTime() + OFFER_NANOS;
-    while (true) {
-      Offer offer = plane.offer(to, StreamKind.BULK, message, bytes);
-      if (offer != Offer.BACK_PRESSURED || System.nanoTime() - giveUpNanos > 0) {
-        return offer == Offer.SENT;
-      }
-      try {
-        Thread.sleep(1);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return false;
-      }
     }
   }
 

@@ -4,10 +4,12 @@ import io.floe.consensus.replication.message.ReplicationMessage;
 import io.floe.model.NodeId;
 import io.floe.transport.Received;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// What was asked of other nodes' bulk servers and was not answered yet.
@@ -20,8 +22,8 @@ final class Fetches {
   private final AtomicLong nextId = new AtomicLong(1);
   private final Map<Long, Open> open = new ConcurrentHashMap<>();
 
-  /// The last answer of each node, also if its request had timed out.
-  private final Map<NodeId, Arrival> arrivals = new ConcurrentHashMap<>();
+  /// Each node's answers since the last tick, also those whose requests had timed out.
+  private final Map<NodeId, Arrivals> arrivals = new ConcurrentHashMap<>();
 
   /// The answer: one of the bulk answers, once, the pieces of a table one after the other, or null
   /// when none came or no more came.
@@ -33,9 +35,26 @@ final class Fetches {
     void onAnswer(@Nullable ReplicationMessage message, @Nullable Received bytes);
   }
 
-  private record Open(NodeId from, long askedNanos, long timeoutNanos, Answer answer) {}
+  private static final class Open {
+    final NodeId from;
+    final long timeoutNanos;
+    final Answer answer;
+    volatile long waitsSinceNanos;
 
-  private record Arrival(long id, long nanos) {}
+    Open(NodeId from, long askedNanos, long timeoutNanos, Answer answer) {
+      this.from = from;
+      this.waitsSinceNanos = askedNanos;
+      this.timeoutNanos = timeoutNanos;
+      this.answer = answer;
+    }
+  }
+
+  /// Answers overtake each other: a node reads on several threads, and refusals take another lane.
+  private record Arrivals(long lowestId, long lastNanos) {
+    Arrivals with(Arrivals later) {
+      return new Arrivals(Math.min(lowestId, later.lowestId), later.lastNanos);
+    }
+  }
 
   /// A new request.
   ///
@@ -49,7 +68,7 @@ final class Fetches {
   /// An answer arrived.
   void answered(
       NodeId from, long id, ReplicationMessage message, @Nullable Received bytes, long nowNanos) {
-    arrivals.put(from, new Arrival(id, nowNanos));
+    arrivals.merge(from, new Arrivals(id, nowNanos), Arrivals::with);
     Open asked = open.get(id);
     if (asked != null
         && asked.from.equals(from)
@@ -77,36 +96,35 @@ final class Fetches {
   /// Nothing more comes from a node.
   void lost(NodeId from) {
     arrivals.remove(from);
-    fail((_, asked) -> asked.from.equals(from));
+    fail(asked -> asked.from.equals(from));
   }
 
   /// Gives up what waited too long.
   void tick(long nowNanos) {
-    fail((id, asked) -> isOverdue(id, asked, nowNanos));
-  }
-
-  private boolean isOverdue(long id, Open asked, long nowNanos) {
-    if (nowNanos - asked.askedNanos <= asked.timeoutNanos) {
-      return false;
-    }
-    // A piece of its own answer counts too.
-    Arrival last = arrivals.get(asked.from);
-    return last == null || last.id > id || nowNanos - last.nanos > asked.timeoutNanos;
+    Map<NodeId, Arrivals> recent = new HashMap<>();
+    arrivals.keySet().forEach(node -> recent.put(node, arrivals.remove(node)));
+    open.forEach(
+        (id, asked) -> {
+          Arrivals arrived = recent.get(asked.from);
+          // A piece of its own answer counts too.
+          if (arrived != null
+              && arrived.lowestId <= id
+              && arrived.lastNanos - asked.waitsSinceNanos > 0) {
+            asked.waitsSinceNanos = arrived.lastNanos;
+          }
+        });
+    fail(asked -> nowNanos - asked.waitsSinceNanos > asked.timeoutNanos);
   }
 
   void close() {
-    fail((_, _) -> true);
+    fail(_ -> true);
   }
 
-  private interface Which {
-    boolean isMeant(long id, Open asked);
-  }
-
-  private void fail(Which which) {
+  private void fail(Predicate<Open> which) {
     List<Long> ids = new ArrayList<>();
     open.forEach(
         (id, asked) -> {
-          if (which.isMeant(id, asked)) {
+          if (which.test(asked)) {
             ids.add(id);
           }
         });

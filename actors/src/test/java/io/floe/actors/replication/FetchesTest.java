@@ -24,6 +24,10 @@ final class FetchesTest {
 
   private void answer(NodeId node, long id, long now) {
     fetches.tick(now);
+    arrive(node, id, now);
+  }
+
+  private void arrive(NodeId node, long id, long now) {
     var refusal = new FetchRefused(id, new SegmentId(1), FetchRefused.Reason.NO_COPY, 0);
     fetches.answered(node, id, refusal, null, now);
   }
@@ -41,6 +45,32 @@ final class FetchesTest {
     assertThat(ends).containsExactly("first", "second", "third");
     fetches.tick(18);
     assertThat(ends).endsWith("fourth failed");
+  }
+
+  @Test
+  void anAnswerThatOvertakesDoesNotEndTheWait() {
+    long first = ask(SOURCE, "first");
+    long second = ask(SOURCE, "second");
+    var _ = ask(SOURCE, "third");
+    long overtaking = ask(SOURCE, "overtaking");
+    answer(SOURCE, first, 4);
+    answer(SOURCE, overtaking, 6);
+    answer(SOURCE, second, 8);
+    fetches.tick(13);
+    assertThat(ends).containsExactly("first", "overtaking", "second");
+    fetches.tick(14);
+    assertThat(ends).endsWith("third failed");
+  }
+
+  @Test
+  void theEarliestRequestThatIsAnsweredBetweenTwoTicksCounts() {
+    long first = ask(SOURCE, "first");
+    var _ = ask(SOURCE, "second");
+    long overtaking = ask(SOURCE, "overtaking");
+    arrive(SOURCE, first, 4);
+    arrive(SOURCE, overtaking, 4);
+    fetches.tick(9);
+    assertThat(ends).containsExactly("first", "overtaking");
   }
 
   @Test
