@@ -15,7 +15,7 @@ import java.util.TreeMap;
 /// small changes do not move anything again.
 ///
 /// @param moves in the order in which they were decided; each assumes the ones before
-/// @param leadersBefore of each registered node
+/// @param leadersBefore of each registered node, as [LeaderCounts#ofUsers]
 /// @param leadersAfter the same when all moves are done
 public record BalancePlan(
     List<Move> moves,

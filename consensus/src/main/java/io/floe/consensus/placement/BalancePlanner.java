@@ -38,9 +38,10 @@ final class BalancePlanner {
   private final List<NodeRecord> takers;
   private final List<NodeRecord> leaderTakers;
   private final List<BalancePlan.Move> moves = new ArrayList<>();
+  private final LeaderCounts leaderCounts;
 
   /// Of every registered node; changed as moves are decided.
-  private final TreeMap<NodeId, Integer> leaders = new TreeMap<>();
+  private final SortedMap<NodeId, Integer> leaders;
 
   private final TreeMap<NodeId, Integer> copies = new TreeMap<>();
   private final TreeMap<NodeId, List<Led>> led = new TreeMap<>();
@@ -72,8 +73,9 @@ final class BalancePlanner {
     successors = new SuccessorPlanner(livenessView);
     takers = livenessView.openTakers();
     leaderTakers = takers.stream().filter(node -> !livenessView.isImpaired(node.id())).toList();
+    leaderCounts = new LeaderCounts(metadata);
+    leaders = leaderCounts.ofUsers();
     for (NodeRecord node : metadata.nodes()) {
-      leaders.put(node.id(), metadata.load(node.id()).leaders());
       copies.put(node.id(), metadata.load(node.id()).openCopies());
       led.put(node.id(), new ArrayList<>());
     }
@@ -222,7 +224,7 @@ final class BalancePlanner {
             .thenComparing(node -> livenessView.isDeprioritized(node.id()))
             .thenComparing(node -> livenessView.isImpaired(node.id()))
             .thenComparingInt(node -> segment.assignment.rank(node.id()))
-            .thenComparingInt(node -> count(leaders, node.id()));
+            .thenComparingInt(node -> leaderCounts.of(node.id(), segment.id.topic()));
     NodeRecord best = null;
     for (ReplicaId replica : segment.last.replicas()) {
       NodeRecord node = metadata.node(replica.node());
@@ -244,8 +246,7 @@ final class BalancePlanner {
     if (!(successors.onHandOver(segment.id, to) instanceof NextSegment next)) {
       return;
     }
-    leaders.merge(from, -1, Integer::sum);
-    leaders.merge(to, 1, Integer::sum);
+    leaderCounts.move(segment.id.topic(), from, to);
     TreeMap<NodeId, Integer> ofTopic =
         topicLeaders.computeIfAbsent(segment.id.topic(), _ -> new TreeMap<>());
     ofTopic.merge(from, -1, Integer::sum);

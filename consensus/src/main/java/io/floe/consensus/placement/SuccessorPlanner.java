@@ -37,13 +37,15 @@ import org.jspecify.annotations.Nullable;
 public final class SuccessorPlanner {
   private final LivenessView livenessView;
   private final MetadataState metadata;
+  private final LeaderCounts leaders;
 
-  /// Leaders and open copies that this planner placed.
-  private final TreeMap<NodeId, int[]> placed = new TreeMap<>();
+  /// By how many this planner has changed the open replicas of each node.
+  private final TreeMap<NodeId, Integer> placed = new TreeMap<>();
 
   public SuccessorPlanner(LivenessView livenessView) {
     this.livenessView = livenessView;
     metadata = livenessView.metadata();
+    leaders = new LeaderCounts(metadata);
   }
 
   /// A planned roll. The writer stays, unless another live store holds the segment and either ranks
@@ -212,17 +214,9 @@ public final class SuccessorPlanner {
     return topic == null || partition == null ? null : new Place(topic, partition);
   }
 
-  private int[] placed(NodeId node) {
-    return placed.computeIfAbsent(node, _ -> new int[2]);
-  }
-
-  private int leaders(NodeRecord node) {
-    return metadata.load(node.id()).leaders() + placed(node.id())[0];
-  }
-
   private int openReplicas(NodeRecord node) {
     NodeLoad load = metadata.load(node.id());
-    return load.openCopies() + placed(node.id())[1];
+    return load.openCopies() + placed.getOrDefault(node.id(), 0);
   }
 
   /// One decision.
@@ -258,7 +252,7 @@ public final class SuccessorPlanner {
               .thenComparing(NodeRecord::isDraining)
               .thenComparing(node -> livenessView.isImpaired(node.id()))
               .thenComparingInt(this::rank)
-              .thenComparingInt(SuccessorPlanner.this::leaders)
+              .thenComparingInt(node -> leaders.of(node.id(), topic.id()))
               .thenComparingLong(this::draw)
               .thenComparing(NodeRecord::id);
       NodeRecord best = null;
@@ -347,12 +341,9 @@ public final class SuccessorPlanner {
     }
 
     private void count(NodeRecord writer, List<NodeRecord> chosen) {
-      if (metadata.node(last.writer().node()) != null) {
-        placed(last.writer().node())[0]--;
-      }
-      placed(writer.id())[0]++;
-      last.replicas().forEach(replica -> placed(replica.node())[1]--);
-      chosen.forEach(node -> placed(node.id())[1]++);
+      leaders.move(topic.id(), last.writer().node(), writer.id());
+      last.replicas().forEach(replica -> placed.merge(replica.node(), -1, Integer::sum));
+      chosen.forEach(node -> placed.merge(node.id(), 1, Integer::sum));
     }
   }
 }

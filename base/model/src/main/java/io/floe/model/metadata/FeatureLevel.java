@@ -85,7 +85,8 @@ public enum FeatureLevel {
       12,
       "Topics accept floe.transit=store, and replicate through the object store.",
       "Topics can schedule records (floe.schedule.target), and dead letters can be replayed.",
-      "Topics can be read by key and can check versions (floe.keys).");
+      "Topics can be read by key and can check versions (floe.keys).",
+      "Internal partitions do not count when the leaders of other topics are balanced.");
 
   /// The highest level that this release supports.
   public static final FeatureLevel HIGHEST = RELEASE_0_5;
