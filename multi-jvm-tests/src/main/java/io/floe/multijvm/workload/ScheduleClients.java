@@ -65,7 +65,7 @@ final class ScheduleClients implements Workload.Running {
                 "floe.schedule.replace",
                 "key",
                 "segment.bytes",
-                "16384",
+                "4096",
                 "retention.ms",
                 "1")));
     writing = new FutureTask<>(() -> write(pauseMillis, new Random(seed)));
