@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -34,6 +35,7 @@ final class LedgerReader {
   private final Map<String, Object> settings;
   private final Map<TopicPartition, List<String>> all = new HashMap<>();
   private final List<Finding> findings = new CopyOnWriteArrayList<>();
+  private final AtomicBoolean hasProgressed = new AtomicBoolean();
   private final Thread thread;
   private volatile @Nullable Map<TopicPartition, Long> ends;
   private volatile boolean hasReadFromFollower;
@@ -59,12 +61,17 @@ final class LedgerReader {
   }
 
   /// Waits until it has passed the last record or marker of each account.
+  ///
+  /// @param limit of a time without a record: a long run leaves thousands of tiny segments
   List<Finding> finish(Map<TopicPartition, Long> endOffsets, Duration limit)
       throws InterruptedException {
     ends = endOffsets;
-    if (!thread.join(limit)) {
-      thread.interrupt();
-      thread.join();
+    hasProgressed.set(false);
+    while (!thread.join(limit)) {
+      if (!hasProgressed.getAndSet(false)) {
+        thread.interrupt();
+        thread.join();
+      }
     }
     return List.copyOf(findings);
   }
@@ -104,6 +111,7 @@ final class LedgerReader {
           if (!records.isEmpty()) {
             record(TransactionCheck.READ, account, records);
             earlier.addAll(records);
+            hasProgressed.set(true);
           }
         });
   }
