@@ -10,6 +10,7 @@ import io.floe.model.metadata.TopicNames;
 import io.floe.model.metadata.TopicRecord;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -66,11 +67,11 @@ final class LeaderCounts {
     add(countsOf(topic), to, 1);
   }
 
-  private TreeMap<NodeId, Integer> countsOf(TopicId topic) {
+  private Map<NodeId, Integer> countsOf(TopicId topic) {
     return internalTopics.contains(topic) ? internal : ofUsers;
   }
 
-  private static void add(TreeMap<NodeId, Integer> counts, NodeId node, int change) {
+  private static void add(Map<NodeId, Integer> counts, NodeId node, int change) {
     counts.computeIfPresent(node, (_, count) -> count + change);
   }
 }
