@@ -1,14 +1,19 @@
 package io.floe.multijvm;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.floe.multijvm.cluster.ClusterOptions;
 import io.floe.multijvm.cluster.Pyiceberg;
+import io.floe.multijvm.cluster.Service;
 import io.floe.multijvm.cluster.TestBucket;
+import io.floe.multijvm.cluster.TestCluster;
 import io.floe.multijvm.fault.FaultKind;
 import io.floe.multijvm.fault.Schedule;
 import io.floe.multijvm.workload.EverythingWorkload;
 import io.floe.multijvm.workload.Workload;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -45,6 +50,20 @@ final class EverythingNemesisMultiJvmTest {
 
     NemesisRun.requireClean(
         fixture.withPartitions(workload.configure(options)), workload, new Schedule(1, steps));
+  }
+
+  @Test
+  void aNodeAndTheSourceEachLeadASession() throws Exception {
+    TestCluster cluster =
+        fixture.onLoopback(
+            ClusterOptions.of(1).withOwnSessions().withService(Service.MIRROR_SOURCE));
+    cluster.form(1);
+
+    long source = cluster.source().node(TestCluster.SOURCE_NODE).pid();
+    for (long pid : List.of(cluster.node(1).pid(), source)) {
+      assertThat(Files.readAllLines(Path.of("/proc", Long.toString(pid), "status")))
+          .contains("NSsid:\t" + pid);
+    }
   }
 
   private static Schedule.Step step(int number, FaultKind kind) {

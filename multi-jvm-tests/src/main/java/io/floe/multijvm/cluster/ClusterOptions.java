@@ -15,6 +15,7 @@ import java.util.Set;
 /// @param isSecured as [ClusterSecurity] describes; clients then need [TestCluster#endpoint]
 /// @param disks directories with segments on each node, of which the first is its data directory
 /// @param services started by [TestCluster#form]
+/// @param hasOwnSessions see [#withOwnSessions]
 public record ClusterOptions(
     int seedCount,
     Map<String, String> settings,
@@ -22,7 +23,8 @@ public record ClusterOptions(
     boolean hasFaultyDisks,
     boolean isSecured,
     int disks,
-    Set<Service> services) {
+    Set<Service> services,
+    boolean hasOwnSessions) {
   /// With this system property `true`, clusters are secured.
   public static final String SECURE_PROPERTY = "floe.test.secure";
 
@@ -42,7 +44,7 @@ public record ClusterOptions(
       List<String> javaOptions,
       boolean hasFaultyDisks,
       boolean isSecured) {
-    this(seedCount, settings, javaOptions, hasFaultyDisks, isSecured, 1, Set.of());
+    this(seedCount, settings, javaOptions, hasFaultyDisks, isSecured, 1, Set.of(), false);
   }
 
   public static ClusterOptions of(int seedCount) {
@@ -54,34 +56,50 @@ public record ClusterOptions(
     Map<String, String> more = new LinkedHashMap<>(settings);
     more.put(key, value);
     return new ClusterOptions(
-        seedCount, more, javaOptions, hasFaultyDisks, isSecured, disks, services);
+        seedCount, more, javaOptions, hasFaultyDisks, isSecured, disks, services, hasOwnSessions);
   }
 
   public ClusterOptions withJavaOptions(String... options) {
     List<String> more = new java.util.ArrayList<>(javaOptions);
     more.addAll(List.of(options));
     return new ClusterOptions(
-        seedCount, settings, more, hasFaultyDisks, isSecured, disks, services);
+        seedCount, settings, more, hasFaultyDisks, isSecured, disks, services, hasOwnSessions);
   }
 
   public ClusterOptions withFaultyDisks() {
-    return new ClusterOptions(seedCount, settings, javaOptions, true, isSecured, disks, services);
+    return new ClusterOptions(
+        seedCount, settings, javaOptions, true, isSecured, disks, services, hasOwnSessions);
   }
 
   public ClusterOptions secured() {
     return new ClusterOptions(
-        seedCount, settings, javaOptions, hasFaultyDisks, true, disks, services);
+        seedCount, settings, javaOptions, hasFaultyDisks, true, disks, services, hasOwnSessions);
   }
 
   public ClusterOptions withDisks(int count) {
     return new ClusterOptions(
-        seedCount, settings, javaOptions, hasFaultyDisks, isSecured, count, services);
+        seedCount,
+        settings,
+        javaOptions,
+        hasFaultyDisks,
+        isSecured,
+        count,
+        services,
+        hasOwnSessions);
   }
 
   public ClusterOptions withService(Service service) {
     Set<Service> more = EnumSet.of(service);
     more.addAll(services);
     return new ClusterOptions(
-        seedCount, settings, javaOptions, hasFaultyDisks, isSecured, disks, more);
+        seedCount, settings, javaOptions, hasFaultyDisks, isSecured, disks, more, hasOwnSessions);
+  }
+
+  /// Starts each node in a session of its own. With Linux's autogroups, the nodes and the clients
+  /// then get equal shares of busy processors. Otherwise each thread does, so a starting node's few
+  /// threads starve beside the many of the running nodes.
+  public ClusterOptions withOwnSessions() {
+    return new ClusterOptions(
+        seedCount, settings, javaOptions, hasFaultyDisks, isSecured, disks, services, true);
   }
 }

@@ -363,7 +363,12 @@ public final class TestCluster implements AutoCloseable {
 
   /// A script that is the launcher, where the node lives.
   private Path entrance(int id) throws IOException {
-    return network.entrance(id, launcher(id), directory.resolve("logs").resolve("enter-" + id));
+    List<String> prefix = new ArrayList<>(network.enter(id));
+    if (options.hasOwnSessions()) {
+      // A child of the JVM leads no process group, so setsid keeps its process id.
+      prefix.addFirst("setsid");
+    }
+    return Network.prefixed(prefix, launcher(id), directory.resolve("logs").resolve("enter-" + id));
   }
 
   /// Starts the services and nodes 1 to `count`, and waits until each accepts clients.
@@ -396,6 +401,9 @@ public final class TestCluster implements AutoCloseable {
   private void startServices() throws IOException, InterruptedException {
     if (options.services().contains(Service.MIRROR_SOURCE)) {
       ClusterOptions plain = new ClusterOptions(1, Map.of(), List.of(), false, false);
+      if (options.hasOwnSessions()) {
+        plain = plain.withOwnSessions();
+      }
       source = new TestCluster(network, directory.resolve("source"), plain, 0);
       source().launch(SOURCE_NODE);
     }

@@ -30,11 +30,16 @@ public interface Network extends AutoCloseable {
   /// An executable that runs `program` where the node lives: the program itself on loopback, and
   /// otherwise `script`, which is written for that.
   default Path entrance(int node, Path program, Path script) throws IOException {
-    List<String> enter = enter(node);
-    if (enter.isEmpty()) {
+    return prefixed(enter(node), program, script);
+  }
+
+  /// An executable that runs `prefix` with `program` and its own arguments: the program itself if
+  /// the prefix is empty, and otherwise `script`, which is written for that.
+  static Path prefixed(List<String> prefix, Path program, Path script) throws IOException {
+    if (prefix.isEmpty()) {
       return program;
     }
-    String text = "#!/bin/sh\nexec " + String.join(" ", enter) + " '" + program + "' \"$@\"\n";
+    String text = "#!/bin/sh\nexec " + String.join(" ", prefix) + " '" + program + "' \"$@\"\n";
     if (!Files.exists(script) || !Files.readString(script).equals(text)) {
       Files.writeString(script, text);
       Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));

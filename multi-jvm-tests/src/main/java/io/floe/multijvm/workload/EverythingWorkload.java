@@ -64,6 +64,7 @@ public final class EverythingWorkload implements Workload {
   /// last steps of a stop also take seconds, and the drain must leave them that time.
   private static ClusterOptions forTwoProcessors(ClusterOptions options) {
     return options
+        .withOwnSessions()
         .withJavaOptions(
             "-XX:MetaspaceSize=256m",
             "-XX:ReservedCodeCacheSize=512m",

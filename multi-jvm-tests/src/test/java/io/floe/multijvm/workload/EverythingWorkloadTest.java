@@ -20,6 +20,7 @@ final class EverythingWorkloadTest {
 
     assertThat(options.isSecured()).isTrue();
     assertThat(options.disks()).isEqualTo(2);
+    assertThat(options.hasOwnSessions()).isTrue();
     assertThat(options.services()).containsExactlyInAnyOrder(Service.values());
   }
 
