@@ -223,6 +223,11 @@ final class QueueWorker {
 
     private boolean isFirstHolderOfStallingJob;
 
+    /// Whether one poll returned a record twice, because its lock expired before that poll. The
+    /// consumer of Kafka 4.4.0 applies every acknowledgement to the first copy, and then refuses to
+    /// poll because of the second.
+    private boolean holdsDuplicate;
+
     Instance(String id) throws IOException {
       this.id = id;
       consumer =
@@ -257,10 +262,14 @@ final class QueueWorker {
           } else if (isIncidentDue()) {
             crashesNext = !crashesNext;
             if (!crashesNext) {
-              crash();
+              crash(random.nextBoolean());
               return;
             }
             stall();
+          }
+          if (holdsDuplicate) {
+            crash(false);
+            return;
           }
           Thread.sleep(random.nextInt(20));
           acknowledge();
@@ -293,9 +302,9 @@ final class QueueWorker {
     }
 
     /// Dies before it acknowledges, or while the acknowledgements are on their way.
-    private void crash() throws IOException, InterruptedException {
+    private void crash(boolean acknowledges) throws IOException, InterruptedException {
       long operation = history.invoke(id, 0, "crash", "", "");
-      if (random.nextBoolean()) {
+      if (acknowledges) {
         acknowledge();
         send(ShareConsumerMain.COMMIT);
         Thread.sleep(random.nextInt(5));
@@ -390,7 +399,7 @@ final class QueueWorker {
       history.ok(
           history.invoke(id, 0, QueueCheck.DELIVER, place.partitionName(), ""),
           delivery.toString());
-      held.put(place, delivery);
+      holdsDuplicate |= held.put(place, delivery) != null;
       String previous = shared.holders().put(place, id);
       isFirstHolderOfStallingJob |= previous == null && delivery.id().equals(UniqueJobs.STALLING);
     }
