@@ -103,6 +103,7 @@ final class QueueWorker {
   private final History history;
   private final boolean commitsEachBatch;
   private final Path settings;
+  private final Class<?> consumerMain;
   private final Random random;
   private final Thread thread;
   private final List<Finding> findings = new CopyOnWriteArrayList<>();
@@ -119,7 +120,13 @@ final class QueueWorker {
 
   /// Starts to work. The number selects how it acquires and acknowledges records.
   QueueWorker(int number, Shared shared, long seed) throws IOException {
+    this(number, shared, seed, ShareConsumerMain.class);
+  }
+
+  /// @param consumerMain takes the commands of [ShareConsumerMain]
+  QueueWorker(int number, Shared shared, long seed, Class<?> consumerMain) throws IOException {
     this.shared = shared;
+    this.consumerMain = consumerMain;
     name = "worker-" + number;
     history = shared.history();
     commitsEachBatch = number % 2 == 0;
@@ -181,8 +188,8 @@ final class QueueWorker {
   }
 
   /// Only what the consumer needs: with the whole class path, restarts starve the nodes of CPU.
-  private static String classPath() {
-    URL location = ShareConsumerMain.class.getProtectionDomain().getCodeSource().getLocation();
+  private String classPath() {
+    URL location = consumerMain.getProtectionDomain().getCodeSource().getLocation();
     Path own = Path.of(URI.create(location.toString()));
     return own
         + File.pathSeparator
@@ -239,7 +246,7 @@ final class QueueWorker {
                   "--enable-native-access=ALL-UNNAMED",
                   "-cp",
                   classPath(),
-                  ShareConsumerMain.class.getName(),
+                  consumerMain.getName(),
                   settings.toString())
               .redirectError(ProcessBuilder.Redirect.appendTo(log().toFile()))
               .start();
