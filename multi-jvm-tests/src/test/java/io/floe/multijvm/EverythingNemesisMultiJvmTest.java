@@ -63,6 +63,10 @@ final class EverythingNemesisMultiJvmTest {
     for (long pid : List.of(cluster.node(1).pid(), source)) {
       assertThat(Files.readAllLines(Path.of("/proc", Long.toString(pid), "status")))
           .contains("NSsid:\t" + pid);
+      Path autogroup = Path.of("/proc", Long.toString(pid), "autogroup");
+      if (Files.exists(autogroup)) {
+        assertThat(Files.readString(autogroup)).endsWith(" nice 4\n");
+      }
     }
   }
 

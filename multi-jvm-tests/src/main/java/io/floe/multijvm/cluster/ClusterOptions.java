@@ -95,9 +95,10 @@ public record ClusterOptions(
         seedCount, settings, javaOptions, hasFaultyDisks, isSecured, disks, more, hasOwnSessions);
   }
 
-  /// Starts each node in a session of its own. With Linux's autogroups, the nodes and the clients
-  /// then get equal shares of busy processors. Otherwise each thread does, so a starting node's few
-  /// threads starve beside the many of the running nodes.
+  /// Starts each node in a session of its own. With Linux's autogroups, the nodes then get equal
+  /// shares of busy processors. Otherwise each thread does, so a starting node's few threads starve
+  /// beside the many of the running nodes. All clients share one session, so the nodes' sessions
+  /// have a nice value of 4, which gives the clients 2.4 times the share of a node.
   public ClusterOptions withOwnSessions() {
     return new ClusterOptions(
         seedCount, settings, javaOptions, hasFaultyDisks, isSecured, disks, services, true);

@@ -54,6 +54,18 @@ public final class TestCluster implements AutoCloseable {
   /// The id of the only node of [#source()], and so its place in the network.
   public static final int SOURCE_NODE = 50;
 
+  /// A child of the JVM leads no process group, so setsid keeps its process id. The kernel may have
+  /// no autogroups, and it lets unprivileged users set only ten nice values a second.
+  private static final String IN_OWN_SESSION =
+      """
+      setsid sh -c 'for attempt in 1 2 3 4 5 6 7 8 9 10; do
+        [ -w /proc/self/autogroup ] || break
+        echo 4 2>/dev/null >/proc/self/autogroup && break
+        sleep 0.1
+      done
+      exec "$@"' sh\
+      """;
+
   private volatile List<String> producerRacks = List.of();
 
   private final Network network;
@@ -365,8 +377,7 @@ public final class TestCluster implements AutoCloseable {
   private Path entrance(int id) throws IOException {
     List<String> prefix = new ArrayList<>(network.enter(id));
     if (options.hasOwnSessions()) {
-      // A child of the JVM leads no process group, so setsid keeps its process id.
-      prefix.addFirst("setsid");
+      prefix.addFirst(IN_OWN_SESSION);
     }
     return Network.prefixed(prefix, launcher(id), directory.resolve("logs").resolve("enter-" + id));
   }
