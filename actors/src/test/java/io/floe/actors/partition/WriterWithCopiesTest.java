@@ -24,6 +24,8 @@ import io.floe.consensus.replication.core.WriterCore;
 import io.floe.consensus.replication.core.WriterSettings;
 import io.floe.consensus.replication.core.WriterTrace;
 import io.floe.consensus.replication.core.lifecycle.PartitionSettings;
+import io.floe.consensus.replication.message.ReplicationMessage.Fenced;
+import io.floe.consensus.replication.message.ReplicationMessage.LeadershipReply;
 import io.floe.consensus.replication.message.ReplicationMessage.Status;
 import io.floe.model.ClusterClock;
 import io.floe.model.NodeId;
@@ -45,6 +47,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -79,6 +82,7 @@ class WriterWithCopiesTest {
   private final List<ActorRef<SegmentWriterCommand>> started = new ArrayList<>();
   private SegmentId segment = new SegmentId(1);
   private DataPlane plane;
+  private PartitionState served;
 
   @BeforeEach
   void startPlane() throws Exception {
@@ -171,11 +175,12 @@ class WriterWithCopiesTest {
     PartitionShared shared = shared(livenessView, settings);
     ProducerState table = new ProducerState();
     table.passOver(BASE);
+    served = new PartitionState(id, record);
     ActorRef<SegmentWriterCommand> writer =
         KIT.spawn(
             SegmentWriter.create(
                 shared,
-                new PartitionState(id, record),
+                served,
                 new WriterCore(record.last(), table, settings, WriterTrace.NONE),
                 false,
                 new PartitionSettings(SEGMENT_BYTES, PartitionRig.AGE.toMillis()),
@@ -262,6 +267,37 @@ class WriterWithCopiesTest {
     assertThat(nodes(roll.finalReplicas())).containsExactly(1, 2);
     assertThat(nodes(roll.nextReplicas())).containsExactlyInAnyOrder(1, 2, 4);
     assertThat(deprioritized()).containsExactly(node(3).id());
+  }
+
+  /// Leadership checks are repeated every 200 ms, and a follower that has applied the roll answers
+  /// each with its fence.
+  @Test
+  void aWriterLearnsOfItsUnansweredRollWhileAFollowerKeepsReportingTheSeal() {
+    LivenessView livenessView = cluster(3, 3);
+    ActorRef<SegmentWriterCommand> writer = writer(livenessView, PATIENT);
+    store.automatic();
+    writer.tell(new SegmentWriterCommand.Roll("retention", null, null));
+    MetadataState rolled =
+        after(livenessView.metadata(), new MetadataCommand.SealAndOpen(List.of(proposal())));
+    served.chainChanged(rolled.partition(id));
+
+    SegmentWriterCommand sealed =
+        new SegmentWriterCommand.LeadershipAnswered(
+            node(2).id(), new LeadershipReply(segment, node(2).store(), 1, Fenced.SEALED));
+    Cancellable replies =
+        KIT.scheduler()
+            .scheduleAtFixedRate(
+                Duration.ZERO,
+                Duration.ofMillis(200),
+                () -> writer.tell(sealed),
+                KIT.system().executionContext());
+    try {
+      PartitionCommand.Closing closing =
+          router.expectMessageClass(PartitionCommand.Closing.class, Duration.ofSeconds(60));
+      assertThat(closing.next()).isEqualTo(rolled.partition(id).last());
+    } finally {
+      replies.cancel();
+    }
   }
 
   @Test

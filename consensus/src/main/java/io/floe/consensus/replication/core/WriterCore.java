@@ -69,6 +69,7 @@ public final class WriterCore {
   private long progressNanos;
 
   private List<ReplicaId> finalReplicas = List.of();
+  private boolean isReadingRollOutcome;
   private boolean isStepping;
   private @Nullable SegmentId next;
 
@@ -480,7 +481,7 @@ public final class WriterCore {
     }
     if (state == WriterState.PROPOSED) {
       // The fence may be this writer's own seal, which the follower has applied first.
-      effects.readRollOutcome();
+      readRollOutcome(effects);
     } else {
       stepDown("fenced by replica " + event.replica(), effects);
     }
@@ -619,11 +620,21 @@ public final class WriterCore {
 
   private void rollUnknown(WriterEffects effects) {
     if (state == WriterState.PROPOSED) {
+      readRollOutcome(effects);
+    }
+  }
+
+  /// The read is delayed, and a second request would delay it again. A follower reports its fence
+  /// in reply to every leadership check, which could postpone the read forever.
+  private void readRollOutcome(WriterEffects effects) {
+    if (!isReadingRollOutcome) {
+      isReadingRollOutcome = true;
       effects.readRollOutcome();
     }
   }
 
   private void rollPending(WriterEffects effects) {
+    isReadingRollOutcome = false;
     if (state == WriterState.PROPOSED) {
       // Propose the same end again. If one proposal is applied, the other fails its precondition.
       propose(effects);

@@ -100,6 +100,18 @@ class WriterWithFollowersTest {
     assertThat(writer.state()).isEqualTo(WriterState.PROPOSED);
   }
 
+  @Test
+  void asksForOneReadOfTheOutcomeAtATime() {
+    append(1);
+    durableEverywhere(10);
+    step(new RollRequested("size"));
+    assertThat(step(new WriterEvent.RollUnknown())).containsExactly("read outcome");
+    assertThat(step(new LeadershipAnswered(SEGMENT, 1, 1, Fenced.SEALED))).isEmpty();
+    assertThat(step(new WriterEvent.RollPending())).containsExactly("propose 10");
+    assertThat(step(new FencedBy(SEGMENT, 2, Fenced.SEALED))).containsExactly("read outcome");
+    assertThat(step(new WriterEvent.RollUnknown())).isEmpty();
+  }
+
   private void durableEverywhere(long end) {
     for (int replica = 0; replica < 3; replica++) {
       step(durable(replica, end));
