@@ -114,36 +114,18 @@ final class GuestFault implements Fault {
           log.cluster().setDraining(guest, true);
           return true;
         });
-    removeWhenDrained();
+    Tool.retry(
+        cluster,
+        host(),
+        LIMIT,
+        log -> {
+          log.cluster().removeNode(guest);
+          return true;
+        });
     cluster.kill(guest);
     cluster.wipe(guest);
     long left = heldByGuest();
     return new Proof(
         held > 0 && left == 0, "node " + guest + " held " + held + " segments, " + left + " now");
-  }
-
-  /// Fails if the guest loses no replica within [#LIMIT]. The whole drain may take longer, because
-  /// its copies wait behind the repairs of an earlier fault.
-  private void removeWhenDrained() throws IOException, InterruptedException {
-    long before = held;
-    while (true) {
-      try {
-        Tool.retry(
-            cluster,
-            host(),
-            LIMIT,
-            log -> {
-              log.cluster().removeNode(guest);
-              return true;
-            });
-        return;
-      } catch (IOException e) {
-        long left = heldByGuest();
-        if (left >= before) {
-          throw e;
-        }
-        before = left;
-      }
-    }
   }
 }
